@@ -2,7 +2,7 @@
 
 use anyhow::{Result, ensure};
 use serde::Deserialize;
-use tests::harness::{ONE_REGION, PATIENCE, Page, beside, by, say, until};
+use tests::harness::{ONE_REGION, Page, TIMEOUT, by, run_parallel, say, until};
 
 /// An operation in the client's list.
 #[derive(Debug, Deserialize)]
@@ -15,7 +15,7 @@ struct Shown {
 async fn newest_is_done(page: &Page, kind: &str) -> Result<()> {
     until(
         format!("the list shows a {kind} that is done"),
-        PATIENCE,
+        TIMEOUT,
         || async {
             let shown: Vec<Shown> = page.data(&by("operation")).await?;
             let newest = shown.first();
@@ -29,7 +29,7 @@ async fn newest_is_done(page: &Page, kind: &str) -> Result<()> {
 
 #[tokio::test]
 async fn elects_leader_and_reads_back_put() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.live_page("").await?;
         let leader = page.leader().await?;
         let since: f64 = page.script("return performance.now()", &[]).await?;
@@ -59,7 +59,7 @@ async fn elects_leader_and_reads_back_put() -> Result<()> {
 
 #[tokio::test]
 async fn cluster_works_with_three_and_nine_stores() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let session = bench.browser(&tests::harness::Options::default()).await?;
         for stores in [3, 9] {
             let cluster = bench.cluster(&format!("s{stores}"));
@@ -68,7 +68,7 @@ async fn cluster_works_with_three_and_nine_stores() -> Result<()> {
             page.open().await?;
             page.leader().await?;
             page.put("count", &stores.to_string()).await?;
-            let frame = page.level().await?;
+            let frame = page.wait_for_convergence().await?;
             ensure!(
                 frame.stores.len() == stores,
                 "there are {} stores",

@@ -5,7 +5,7 @@ use std::time::Duration;
 use anyhow::{Context, Result, ensure};
 use protocol::{Hook, ReplayError, ReplayJob, ReplayMoment, Run};
 use serde::Deserialize;
-use tests::harness::{Bench, Page, alone, beside, by, say, until};
+use tests::harness::{Fixture, Page, by, run_exclusive, run_parallel, say, until};
 use thirtyfour::{By, components::SelectElement};
 use types::action::Action;
 use types::frame::{Frame, StoreFrame};
@@ -25,7 +25,7 @@ struct Field {
 }
 
 async fn field(page: &Page, name: &str) -> Result<String> {
-    let fields: Vec<Field> = page.data(&by("verdict").kids("field")).await?;
+    let fields: Vec<Field> = page.data(&by("verdict").descendants("field")).await?;
     let found = fields.into_iter().find(|field| field.field == name);
     Ok(found
         .with_context(|| format!("no {name} on the card"))?
@@ -37,7 +37,7 @@ async fn choose_rules(page: &Page, store: StoreId, rule: &str) -> Result<()> {
     let store_card = by("store").with("store", &store.get().to_string());
     page.open_menu(&store_card, &store.to_string()).await?;
     let list = page.find(&by("menu-rules")).await?;
-    page.unfold(&by("menu-rules")).await?;
+    page.expand(&by("menu-rules")).await?;
     SelectElement::new(&list)
         .await?
         .select_by_value(rule)
@@ -64,7 +64,7 @@ async fn write_on_one_half(page: &Page, leader: &StoreFrame) -> Result<()> {
     page.submit(put, Some(leader.id)).await.map(drop)
 }
 
-async fn four(bench: &Bench) -> Result<(Page, StoreFrame)> {
+async fn four(bench: &Fixture) -> Result<(Page, StoreFrame)> {
     let page = bench.page("&stores=4").await?;
     let leader = page.leader().await?;
     Ok((page, leader))
@@ -72,7 +72,7 @@ async fn four(bench: &Bench) -> Result<(Page, StoreFrame)> {
 
 #[tokio::test]
 async fn violation_reports_invariant_store_and_event() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let (page, leader) = four(&bench).await?;
         choose_rules(&page, leader.id, "half_commits").await?;
         let store_card = by("store").with("store", &leader.id.get().to_string());
@@ -129,7 +129,7 @@ async fn violation_reports_invariant_store_and_event() -> Result<()> {
 
 #[tokio::test]
 async fn replica_ignoring_snapshot_is_reported_as_stalled() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("").await?;
         let leader = page.leader().await?.id;
         let store = StoreId::new(if leader == StoreId::new(4) { 5 } else { 4 });
@@ -167,7 +167,7 @@ async fn replica_ignoring_snapshot_is_reported_as_stalled() -> Result<()> {
 
 #[tokio::test]
 async fn same_faults_without_bug_report_no_violation() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let (page, leader) = four(&bench).await?;
         choose_rules(&page, leader.id, "half_commits").await?;
         choose_rules(&page, leader.id, "").await?;
@@ -195,7 +195,7 @@ async fn same_faults_without_bug_report_no_violation() -> Result<()> {
 
 #[tokio::test]
 async fn reloads_and_crashes_report_no_violation() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.live_page("").await?;
         for round in 0..2 {
             let leader = page.leader().await?;
@@ -203,7 +203,7 @@ async fn reloads_and_crashes_report_no_violation() -> Result<()> {
             page.crash(leader.id).await?;
             page.leader().await?;
             page.start(leader.id).await?;
-            page.level().await?;
+            page.wait_for_convergence().await?;
             ensure!(page.get("key").await? == Some(round.to_string()));
             let checks = page.frame().await?.checks;
             ensure!(checks.broken.is_none(), "{:?}", checks.broken);
@@ -215,7 +215,7 @@ async fn reloads_and_crashes_report_no_violation() -> Result<()> {
     .await
 }
 
-async fn judged(page: &Page, operations: u64) -> Result<Frame> {
+async fn wait_for_check(page: &Page, operations: u64) -> Result<Frame> {
     page.frame_with("the history is judged", |frame| {
         let history = &frame.checks.history;
         (history.judged >= operations && history.behind == 0).then(|| frame.clone())
@@ -225,24 +225,24 @@ async fn judged(page: &Page, operations: u64) -> Result<Frame> {
 
 #[tokio::test]
 async fn client_history_is_checked_across_worker_restarts() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;
         page.put("key", "1").await?;
         ensure!(page.get("key").await?.as_deref() == Some("1"));
-        let frame = judged(&page, 2).await?;
+        let frame = wait_for_check(&page, 2).await?;
         ensure!(frame.checks.history.verdict == HistoryVerdict::Linearizable);
         page.data_is(&by("check-history"), "state", "yes").await?;
         page.end_replay().await?;
         page.put("key", "2").await?;
         ensure!(page.get("key").await?.as_deref() == Some("2"));
-        let frame = judged(&page, 4).await?;
+        let frame = wait_for_check(&page, 4).await?;
         ensure!(frame.checks.history.verdict == HistoryVerdict::Linearizable);
         // A key from before the reload has a value that no recorded operation wrote.
         page.open().await?;
         page.leader().await?;
         ensure!(page.get("key").await?.as_deref() == Some("2"));
-        let frame = judged(&page, 1).await?;
+        let frame = wait_for_check(&page, 1).await?;
         ensure!(frame.checks.history.verdict == HistoryVerdict::Linearizable);
         Ok(())
     })
@@ -251,7 +251,7 @@ async fn client_history_is_checked_across_worker_restarts() -> Result<()> {
 
 #[tokio::test]
 async fn new_replay_worker_resumes_long_history() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("").await?;
         page.leader().await?;
         let workload = Workload {
@@ -269,7 +269,7 @@ async fn new_replay_worker_resumes_long_history() -> Result<()> {
         page.act(Action::Workload(None)).await?;
         page.put("the last", "write").await?;
         let done = page.frame().await?.load.done;
-        let frame = judged(&page, done + 1).await?;
+        let frame = wait_for_check(&page, done + 1).await?;
         ensure!(frame.checks.history.verdict == HistoryVerdict::Linearizable);
         Ok(())
     })
@@ -278,7 +278,7 @@ async fn new_replay_worker_resumes_long_history() -> Result<()> {
 
 #[tokio::test]
 async fn replay_worker_reproduces_live_hashes() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.live_page("").await?;
         let leader = page.leader().await?;
         page.put("key", "1").await?;
@@ -288,7 +288,7 @@ async fn replay_worker_reproduces_live_hashes() -> Result<()> {
         let (store, name) = (leader.id, None);
         page.act(Action::Rule { store, name }).await?;
         page.start(leader.id).await?;
-        page.level().await?;
+        page.wait_for_convergence().await?;
         page.pause().await?;
         let early = page.hashes().await?;
         page.play().await?;
@@ -324,7 +324,7 @@ async fn replay_worker_reproduces_live_hashes() -> Result<()> {
 
 #[tokio::test]
 async fn killing_replay_worker_does_not_affect_cluster() -> Result<()> {
-    alone(|bench| async move {
+    run_exclusive(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;
         page.put("key", "1").await?;

@@ -6,7 +6,7 @@ use anyhow::{Result, ensure};
 use cluster::Recording;
 use serde_json::{Value, json};
 use tests::harness::{
-    Hosting, ONE_REGION, Options, PATIENCE, Page, beside, by, storage_name, until,
+    Hosting, ONE_REGION, Options, Page, TIMEOUT, by, run_parallel, storage_name, until,
 };
 use types::frame::StoreFrame;
 
@@ -31,7 +31,7 @@ async fn url(page: &Page) -> Result<Option<String>> {
 async fn branch(page: &Page) -> Result<String> {
     let before = url(page).await?;
     page.click(&by("past-branch")).await?;
-    until("the page leaves its cluster", PATIENCE, || async {
+    until("the page leaves its cluster", TIMEOUT, || async {
         Ok(url(page).await?.filter(|now| Some(now) != before.as_ref()))
     })
     .await
@@ -39,7 +39,7 @@ async fn branch(page: &Page) -> Result<String> {
 
 #[tokio::test]
 async fn branching_tabs_get_separate_clusters() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let first = bench.live_page("&scenario=election").await?;
         let driver = &first.session.driver;
         let window = driver.window().await?;
@@ -76,7 +76,7 @@ async fn branching_tabs_get_separate_clusters() -> Result<()> {
 
 #[tokio::test]
 async fn branch_keeps_leader_term_and_log_across_reload() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.live_page("&stores=3").await?;
         page.put("before", "1").await?;
         let leader = page.leader().await?;
@@ -130,7 +130,7 @@ const SAVED_SEGMENT: &str = "
 
 #[tokio::test]
 async fn stale_tab_does_not_overwrite_cluster() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;
         let database = [json!(storage_name(&bench.cluster("c")))];
@@ -159,20 +159,20 @@ pub(crate) const FULL: &str = "
 
 #[tokio::test]
 async fn full_storage_allows_reads_and_exports() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let server = bench.host(Hosting::default()).await?;
-        let address = |cluster: &str| {
+        let page_url = |cluster: &str| {
             let query = format!("/?hooks=1&cluster={cluster}{ONE_REGION}");
             server.url(&query)
         };
         let session = bench.browser(&Options::default()).await?;
-        let other = Page::new(session.clone(), &address("other"));
+        let other = Page::new(session.clone(), &page_url("other"));
         other.open().await?;
-        let page = Page::new(session, &address("mine"));
+        let page = Page::new(session, &page_url("mine"));
         page.open().await?;
         page.leader().await?;
         page.put("kept", "1").await?;
-        page.level().await?;
+        page.wait_for_convergence().await?;
         let worker: String = page
             .task("return (await fetch('worker.js')).text()", &[])
             .await?;
@@ -197,7 +197,7 @@ async fn full_storage_allows_reads_and_exports() -> Result<()> {
         page.click(&by("banner-delete")).await?;
         page.click(&by("banner-delete-yes")).await?;
         let names = "return (await indexedDB.databases()).map((found) => found.name)";
-        until("the other cluster is gone", PATIENCE, || async {
+        until("the other cluster is gone", TIMEOUT, || async {
             let names: Vec<String> = page.task(names, &[]).await?;
             let is_there = names
                 .iter()
@@ -218,7 +218,7 @@ async fn full_storage_allows_reads_and_exports() -> Result<()> {
 
 #[tokio::test]
 async fn duplicate_cluster_name_prompts_user() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;
         page.put("kept", "1").await?;
@@ -231,7 +231,7 @@ async fn duplicate_cluster_name_prompts_user() -> Result<()> {
         page.leader().await?;
         ensure!(page.get("kept").await?.as_deref() == Some("1"));
         page.click(&by("banner-beside")).await?;
-        until("another cluster is open", PATIENCE, || async {
+        until("another cluster is open", TIMEOUT, || async {
             let url = url(&page).await?;
             Ok(url.filter(|url| url.contains("cluster=cluster-")).map(drop))
         })

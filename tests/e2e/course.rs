@@ -1,7 +1,7 @@
 //! Tests finding a course test by name and playing it.
 
 use anyhow::Result;
-use tests::harness::{PATIENCE, Page, beside, by, until};
+use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
 
 /// Waits until the caption names this step.
 async fn shows_step(page: &Page, step: &str) -> Result<()> {
@@ -10,7 +10,7 @@ async fn shows_step(page: &Page, step: &str) -> Result<()> {
 
 #[tokio::test]
 async fn course_test_can_be_found_stepped_and_played() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("").await?;
         page.leader().await?;
         page.click(&by("search-open")).await?;
@@ -18,7 +18,7 @@ async fn course_test_can_be_found_stepped_and_played() -> Result<()> {
         let hit = by("search-hit").with("hit", "TestBasicConfChange3B");
         page.click(&hit).await?;
         // On a busy machine, preparing the test can be slow.
-        until("the test can be played", PATIENCE * 3, || async {
+        until("the test can be played", TIMEOUT * 3, || async {
             let is_there = page.shows(&by("course-caption")).await?;
             Ok(is_there.then_some(()))
         })
@@ -32,7 +32,7 @@ async fn course_test_can_be_found_stepped_and_played() -> Result<()> {
         shows_step(&page, "4").await?;
         page.click(&by("course-switch")).await?;
         let failed = by("course-step").with("failed", "true");
-        until("the test fails with its bug", PATIENCE * 3, || async {
+        until("the test fails with its bug", TIMEOUT * 3, || async {
             let has_failed = page.shows(&failed).await?;
             Ok(has_failed.then_some(()))
         })
@@ -45,9 +45,9 @@ async fn course_test_can_be_found_stepped_and_played() -> Result<()> {
 
 #[tokio::test]
 async fn url_opens_course_test() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("&test=TestReElection2A").await?;
-        until("the test can be played", PATIENCE * 3, || async {
+        until("the test can be played", TIMEOUT * 3, || async {
             let is_there = page.shows(&by("course-caption")).await?;
             Ok(is_there.then_some(()))
         })

@@ -10,7 +10,7 @@ use raftstore::audit::{self, Acknowledged};
 use serde::Deserialize;
 use serde_json::json;
 use tests::harness::{
-    Database, Options, PATIENCE, Page, Profile, StoredRow, beside, by, say, target, until,
+    Database, Options, Page, Profile, StoredRow, TIMEOUT, by, run_parallel, say, target, until,
 };
 use types::disk::Table;
 use types::frame::{Life, OperationState, StoreFrame};
@@ -73,7 +73,7 @@ async fn shown_rows(page: &Page, store: StoreId) -> Result<Vec<ShownRow>> {
     let top = Cell::new(0);
     until(
         format!("all rows of {store} were shown"),
-        PATIENCE,
+        TIMEOUT,
         || async {
             let (count, rows): (usize, Vec<ShownRow>) =
                 page.script(look, &[json!(top.get())]).await?;
@@ -103,16 +103,16 @@ async fn shown_rows(page: &Page, store: StoreId) -> Result<Vec<ShownRow>> {
 
 #[tokio::test]
 async fn inspector_rows_match_indexeddb() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;
         for (key, value) in [("apple", "1"), ("pear", "2"), ("plum", ""), ("梨", "四")] {
             page.put(key, value).await?;
         }
         page.done(Command::delete("pear")).await?;
-        let crashed = page.level().await?.stores[0].id;
+        let crashed = page.wait_for_convergence().await?.stores[0].id;
         page.crash(crashed).await?;
-        page.life(crashed, &Life::Crashed).await?;
+        page.wait_for_state(crashed, &Life::Crashed).await?;
         page.pause().await?;
         let stores: Vec<StoreId> = page.frame().await?.stores.iter().map(|s| s.id).collect();
         for store in stores {
@@ -175,13 +175,13 @@ async fn put_all(page: &Page, pairs: &[(String, String)]) -> Result<()> {
 
 #[tokio::test]
 async fn acknowledged_writes_survive_browser_kill() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let profile = Profile::new()?;
         let options = Options {
             profile: Some(profile.path()),
             ..Options::default()
         };
-        let page = Page::new(bench.browser(&options).await?, &bench.address(""));
+        let page = Page::new(bench.browser(&options).await?, &bench.page_url(""));
         page.open().await?;
         page.leader().await?;
         let pairs: Vec<(String, String)> = (0..20)
@@ -191,7 +191,7 @@ async fn acknowledged_writes_survive_browser_kill() -> Result<()> {
         let before = page.frame().await?;
         page.session.kill_browser().await?;
 
-        let page = Page::new(bench.browser(&options).await?, &bench.address(""));
+        let page = Page::new(bench.browser(&options).await?, &bench.page_url(""));
         page.open().await?;
         page.leader().await?;
         let after = page.frame().await?;
@@ -218,7 +218,7 @@ const LOOKS: usize = 10;
 /// Crashes one store, if possible during a transaction. Returns the store and that transaction.
 async fn crash_one(page: &Page, leader: bool, number: usize) -> Result<(StoreId, Option<Cycle>)> {
     let looks = Cell::new(0);
-    let victim = until("there is a store to crash", PATIENCE, || async {
+    let victim = until("there is a store to crash", TIMEOUT, || async {
         let first = page.leader().await?.id;
         let frame = page.frame().await?;
         let fits = |store: &&StoreFrame| store.life == Life::Up && (store.id == first) == leader;
@@ -232,7 +232,7 @@ async fn crash_one(page: &Page, leader: bool, number: usize) -> Result<(StoreId,
     });
     let victim = victim.await?;
     page.crash(victim).await?;
-    let dead = page.life(victim, &Life::Crashed).await?;
+    let dead = page.wait_for_state(victim, &Life::Crashed).await?;
     Ok((victim, dead.writing))
 }
 
@@ -280,7 +280,7 @@ async fn twenty_crashes_lose_no_acknowledged_writes() -> Result<()> {
 /// Crashes stores at least `least` times, until `in_transactions` of the crashes hit an open
 /// transaction.
 async fn crash_while_writing(least: usize, in_transactions: usize) -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench
             .live_page("&client_timeout_ms=500&disk_ms_min=15&disk_ms_max=30")
             .await?;
@@ -301,7 +301,7 @@ async fn crash_while_writing(least: usize, in_transactions: usize) -> Result<()>
             let crash = crash_one(&page, number % 4 == 0, number).await?;
             crashes.push(crash);
             page.start(crash.0).await?;
-            page.life(crash.0, &Life::Up).await?;
+            page.wait_for_state(crash.0, &Life::Up).await?;
         }
         writer.progress(BETWEEN_CRASHES).await?;
         let acknowledged = writer.stop().await?;
@@ -318,7 +318,7 @@ async fn crash_while_writing(least: usize, in_transactions: usize) -> Result<()>
             "only {open} crashes hit an open transaction"
         );
 
-        page.level().await?;
+        page.wait_for_convergence().await?;
         let all = everything(&page).await?;
         for key in &acknowledged {
             let value = all

@@ -6,7 +6,7 @@ use anyhow::{Result, ensure};
 use protocol::{Goal, ReplayJob};
 use serde::Deserialize;
 use serde_json::{Value, json};
-use tests::harness::{Bench, Hosting, Options, PATIENCE, Page, Server, beside, by, until};
+use tests::harness::{Fixture, Hosting, Options, Page, Server, TIMEOUT, by, run_parallel, until};
 
 /// Number of embeds on one page.
 const MANY: usize = 10;
@@ -74,7 +74,11 @@ const NOTE_READY: &str = "<script>
 const RECORDING: &[u8] = include_bytes!("../fixtures/run.recording");
 
 /// Opens a course page on another origin with this body.
-pub(crate) async fn course(bench: &Bench, body: &str, options: &Options) -> Result<(Server, Page)> {
+pub(crate) async fn course(
+    bench: &Fixture,
+    body: &str,
+    options: &Options,
+) -> Result<(Server, Page)> {
     let script = bench.server.url("/embed.js");
     let html = format!(
         "<!doctype html><title>Course</title><script src=\"{script}\" defer></script>{body}"
@@ -97,7 +101,7 @@ pub(crate) async fn course(bench: &Bench, body: &str, options: &Options) -> Resu
 
 #[tokio::test]
 async fn host_page_observes_cluster_and_crashes_leader() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let body = "<raft-playground stores=\"3\" goal=\"down(S1); always up(S2 S3)\">\
             </raft-playground><script>
             addEventListener('goal', (event) => { window.goal = event.detail; }, true);
@@ -113,7 +117,7 @@ async fn host_page_observes_cluster_and_crashes_leader() -> Result<()> {
         let begin = bench.server.url("/#run=");
         ensure!(link.starts_with(&begin), "{link}");
         let goal = "return window.goal?.reached ?? null";
-        let reached = until("the goal is decided", PATIENCE, || async {
+        let reached = until("the goal is decided", TIMEOUT, || async {
             page.script::<Option<bool>>(goal, &[]).await
         });
         ensure!(reached.await? == (first == 1));
@@ -124,7 +128,7 @@ async fn host_page_observes_cluster_and_crashes_leader() -> Result<()> {
 
 #[tokio::test]
 async fn malicious_host_messages_are_rejected() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let body = "<raft-playground stores=\"3\"></raft-playground>";
         let (_outer, page) = course(&bench, body, &Options::default()).await?;
         page.task::<u64>(NEXT_LEADER, &[Value::Null]).await?;
@@ -156,7 +160,7 @@ async fn malicious_host_messages_are_rejected() -> Result<()> {
 
 #[tokio::test]
 async fn scenario_embed_opens_paused_and_fits_content() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let body = "<raft-playground scenario=\"figure-8\" show=\"stage log\" paused>\
             </raft-playground>";
         let (_outer, page) = course(&bench, body, &Options::default()).await?;
@@ -169,7 +173,7 @@ async fn scenario_embed_opens_paused_and_fits_content() -> Result<()> {
         let shown: Shown = page.task(ask, &[]).await?;
         ensure!((shown.leader, shown.term) == (1, 8));
         let height = "return document.querySelector('raft-playground').firstChild.offsetHeight;";
-        until("the frame is as high as its parts", PATIENCE, || async {
+        until("the frame is as high as its parts", TIMEOUT, || async {
             let height: f64 = page.script(height, &[]).await?;
             Ok((height > 500.0).then_some(()))
         })
@@ -179,7 +183,7 @@ async fn scenario_embed_opens_paused_and_fits_content() -> Result<()> {
             await cluster.ask('speed 2');
             await cluster.ask('play');";
         page.task::<Value>(play, &[]).await?;
-        until("S5 leads", PATIENCE, || async {
+        until("S5 leads", TIMEOUT, || async {
             let shown: Value = page.task(ask, &[]).await?;
             Ok((shown["leader"] == 5).then_some(()))
         })
@@ -190,7 +194,7 @@ async fn scenario_embed_opens_paused_and_fits_content() -> Result<()> {
 
 #[tokio::test]
 async fn link_embed_operates_on_linked_run() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let body = "<raft-playground stores=\"5\"></raft-playground>";
         let (_outer, page) = course(&bench, body, &Options::default()).await?;
         let ask = async |line: &str| page.task::<Value>(ASK, &[json!(line)]).await;
@@ -207,7 +211,7 @@ async fn link_embed_operates_on_linked_run() -> Result<()> {
         let state = ask("state").await?;
         ensure!(state["stores"][4]["runs"] == false, "{state}");
         ask("restart S5").await?;
-        until("the goal is reached", PATIENCE, || async {
+        until("the goal is reached", TIMEOUT, || async {
             let reached: Vec<bool> = page.script(goals, &[]).await?;
             Ok((reached == [true]).then_some(()))
         })
@@ -250,7 +254,7 @@ async fn link_embed_operates_on_linked_run() -> Result<()> {
 
 #[tokio::test]
 async fn embed_enforces_allow_list() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let body = "<raft-playground stores=\"3\" allow=\"crash\"></raft-playground>";
         let (_outer, page) = course(&bench, body, &Options::default()).await?;
         page.task::<u64>(NEXT_LEADER, &[Value::Null]).await?;
@@ -260,7 +264,7 @@ async fn embed_enforces_allow_list() -> Result<()> {
         ensure!(is_refused.eq([false, true, true]), "{refusals:?}");
         let runs = "const cluster = document.querySelector('raft-playground');
             return (await cluster.ask('state')).stores.map((store) => store.runs);";
-        until("only S1 is down", PATIENCE, || async {
+        until("only S1 is down", TIMEOUT, || async {
             let runs: Vec<bool> = page.task(runs, &[]).await?;
             Ok((runs == [false, true, true]).then_some(()))
         })
@@ -271,7 +275,7 @@ async fn embed_enforces_allow_list() -> Result<()> {
 
 #[tokio::test]
 async fn embed_resumes_recording_from_host_page() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let body = "<raft-playground recording=\"unit.raftrec\"></raft-playground>\
             <raft-playground recording=\"course.html\"></raft-playground>";
         let (_outer, page) = course(&bench, body, &Options::default()).await?;
@@ -284,7 +288,7 @@ async fn embed_resumes_recording_from_host_page() -> Result<()> {
             (0, by("past")),
             (1, by("notice").with("notice", "NoRecording")),
         ] {
-            until("both frames are there", PATIENCE, || async {
+            until("both frames are there", TIMEOUT, || async {
                 Ok(driver.enter_frame(frame).await.ok())
             })
             .await?;
@@ -298,13 +302,13 @@ async fn embed_resumes_recording_from_host_page() -> Result<()> {
 
 #[tokio::test]
 async fn phone_shows_full_lesson_tools_and_key_space() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let body = "<div style=\"width: 390px\">\
             <raft-playground lesson=\"three-of-five\" show=\"stage client controls\">\
             </raft-playground><raft-playground scenario=\"region-split\"></raft-playground>";
         let (_outer, page) = course(&bench, body, &Options::default()).await?;
         let driver = &page.session.driver;
-        until("the lesson is there", PATIENCE, || async {
+        until("the lesson is there", TIMEOUT, || async {
             Ok(driver.enter_frame(0).await.ok())
         })
         .await?;
@@ -312,7 +316,7 @@ async fn phone_shows_full_lesson_tools_and_key_space() -> Result<()> {
             if (!text) return null;
             return [text, text.closest('.em-side')].some((box) =>
                 box.scrollHeight > box.clientHeight + 1);";
-        let hidden = until("its step is ready", PATIENCE * 3, || async {
+        let hidden = until("its step is ready", TIMEOUT * 3, || async {
             page.script::<Option<bool>>(hidden, &[]).await
         });
         ensure!(!hidden.await?, "a part of the text is hidden");
@@ -325,7 +329,7 @@ async fn phone_shows_full_lesson_tools_and_key_space() -> Result<()> {
         driver.enter_default_frame().await?;
         let scroll = "document.querySelector('[scenario]').scrollIntoView(); return null";
         page.script::<Value>(scroll, &[]).await?;
-        until("the scene is there", PATIENCE, || async {
+        until("the scene is there", TIMEOUT, || async {
             Ok(driver.enter_frame(1).await.ok())
         })
         .await?;
@@ -336,7 +340,7 @@ async fn phone_shows_full_lesson_tools_and_key_space() -> Result<()> {
 
 #[tokio::test]
 async fn ten_embeds_on_one_page_all_respond() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         // Static hosts allow caching, so the ten frames download each file once.
         let playground = Hosting {
             copies: true,

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use anyhow::{Result, ensure};
 use serde_json::json;
 use tests::harness::{
-    Bench, Database, Hosting, Options, PATIENCE, Page, Server, beside, by, until,
+    Database, Fixture, Hosting, Options, Page, Server, TIMEOUT, by, run_parallel, until,
 };
 use types::frame::Life;
 use types::id::StoreId;
@@ -14,7 +14,7 @@ use crate::rows::{at, field, number, press};
 
 /// A server with a course page, on its own origin. Its frame shows the page of the bench's server,
 /// with hooks and real disks.
-async fn course(bench: &Bench) -> Result<Server> {
+async fn course(bench: &Fixture) -> Result<Server> {
     let settings = "stores=3&amp;scheduler=off&amp;replicas=3&amp;disks=real";
     let inner = format!("/?hooks=1&amp;embed=1&amp;{settings}");
     let inner = bench.server.url(&inner);
@@ -45,7 +45,7 @@ async fn cluster(page: &Page) -> Result<String> {
 
 #[tokio::test]
 async fn cross_origin_embed_handles_crash_shortcut() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let outer = course(&bench).await?;
         let session = bench.browser(&Options::default()).await?;
         let page = Page::new(session, &outer.url("/course.html"));
@@ -61,7 +61,7 @@ async fn cross_origin_embed_handles_crash_shortcut() -> Result<()> {
         // A frame gets key presses only after a click into it.
         page.click(&at(leader.id)).await?;
         press(&page, "k").await?;
-        page.life(leader.id, &Life::Crashed).await?;
+        page.wait_for_state(leader.id, &Life::Crashed).await?;
         let new = page.leader().await?;
         ensure!(new.id != leader.id && new.term > leader.term);
         let name = cluster(&page).await?;
@@ -70,7 +70,7 @@ async fn cross_origin_embed_handles_crash_shortcut() -> Result<()> {
             let (database, page) = (&database, &page);
             until(
                 format!("{store} knows the new term"),
-                PATIENCE,
+                TIMEOUT,
                 || async move {
                     let rows = database.rows(page).await?;
                     let knows = |row: &tests::harness::StoredRow| {
@@ -83,7 +83,7 @@ async fn cross_origin_embed_handles_crash_shortcut() -> Result<()> {
             .await?;
         }
         press(&page, "r").await?;
-        page.life(leader.id, &Life::Up).await?;
+        page.wait_for_state(leader.id, &Life::Up).await?;
         ensure!(page.get("apple").await?.as_deref() == Some("1"));
         Ok(())
     })
@@ -92,7 +92,7 @@ async fn cross_origin_embed_handles_crash_shortcut() -> Result<()> {
 
 #[tokio::test]
 async fn embed_allows_second_tab_and_restores_state() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let outer = course(&bench).await?;
         let session = bench.browser(&Options::default()).await?;
         let page = Page::new(session, &outer.url("/course.html"));
@@ -135,7 +135,7 @@ async fn embed_allows_second_tab_and_restores_state() -> Result<()> {
 
 #[tokio::test]
 async fn malicious_url_values_show_errors_and_start_nothing() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let session = bench.browser(&Options::default()).await?;
         let hostile =
             "/?hooks=1&embed=%3Cimg%20src%3Dx%20onerror%3Dalert(1)%3E&theme=..%2F..&lang=%00";

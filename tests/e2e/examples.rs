@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
-use tests::harness::{Bench, Hosting, Options, PATIENCE, Page, Server, beside, by, until};
+use tests::harness::{Fixture, Hosting, Options, Page, Server, TIMEOUT, by, run_parallel, until};
 
 use crate::rows::press;
 
@@ -39,7 +39,7 @@ fn files(folder: &Path, above: &str, found: &mut BTreeMap<String, Vec<u8>>) -> R
 }
 
 /// Serves the examples, and opens one of them.
-async fn example(bench: &Bench, path: &str) -> Result<(Server, Page)> {
+async fn example(bench: &Fixture, path: &str) -> Result<(Server, Page)> {
     let folder = std::env::var_os("E2E_EXAMPLES").context("E2E_EXAMPLES names no folder")?;
     let mut pages = BTreeMap::new();
     files(&PathBuf::from(folder), "", &mut pages)?;
@@ -62,7 +62,7 @@ async fn example(bench: &Bench, path: &str) -> Result<(Server, Page)> {
 
 #[tokio::test]
 async fn plain_html_example_runs() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let (_site, page) = example(&bench, "/course.html").await?;
         ensure!(page.task::<u64>(STORES, &[json!("#election")]).await? == 3);
         let scroll = "document.querySelector('#task').scrollIntoView(); return null";
@@ -83,7 +83,7 @@ async fn plain_html_example_runs() -> Result<()> {
 
 #[tokio::test]
 async fn reveal_js_example_fits_and_forwards_keys() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let (_site, page) = example(&bench, "/slides.html#/1").await?;
         ensure!(
             page.task::<u64>(STORES, &[json!("raft-playground")])
@@ -93,7 +93,7 @@ async fn reveal_js_example_fits_and_forwards_keys() -> Result<()> {
         let edges = "const edge = (name) => document.querySelector(name).getBoundingClientRect();
             const frame = edge('raft-playground iframe');
             return [frame.height > 300, frame.bottom <= edge('.slides').bottom + 1];";
-        until("the frame fits into the slide", PATIENCE, || async {
+        until("the frame fits into the slide", TIMEOUT, || async {
             let edges: [bool; 2] = page.script(edges, &[]).await?;
             Ok((edges == [true, true]).then_some(()))
         })
@@ -111,7 +111,7 @@ async fn reveal_js_example_fits_and_forwards_keys() -> Result<()> {
             page.script::<Value>(focus, &with).await?;
             press(&page, key).await?;
             driver.enter_default_frame().await?;
-            until(format!("slide {wanted} is shown"), PATIENCE, || async {
+            until(format!("slide {wanted} is shown"), TIMEOUT, || async {
                 Ok((page.script::<u64>(slide, &[]).await? == wanted).then_some(()))
             })
             .await?;
@@ -135,8 +135,8 @@ async fn notebook_example_shows_manual_figure() -> Result<()> {
     let (_, code) = code
         .split_once("from IPython")
         .context("the cell imports nothing")?;
-    ensure!(crate::lecturers::MANUAL.contains(code), "{code}");
-    beside(|bench| async move {
+    ensure!(crate::instructors::MANUAL.contains(code), "{code}");
+    run_parallel(|bench| async move {
         let (_site, page) = example(&bench, "/notebook.html").await?;
         page.session.driver.enter_frame(0).await?;
         let crashed = by("store").with("store", "5");
@@ -148,7 +148,7 @@ async fn notebook_example_shows_manual_figure() -> Result<()> {
 #[tokio::test]
 #[ignore = "needs mdBook"]
 async fn mdbook_example_runs() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let (_site, page) = example(&bench, "/book/election.html").await?;
         ensure!(
             page.task::<u64>(STORES, &[json!("main raft-playground")])
@@ -162,7 +162,7 @@ async fn mdbook_example_runs() -> Result<()> {
 
 #[tokio::test]
 async fn embed_form_generates_matching_snippet() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         // Unlike the other examples, the form is a page of the playground itself.
         let session = bench.browser(&Options::default()).await?;
         let page = Page::new(session, &bench.server.url("/examples/build.html"));

@@ -12,8 +12,8 @@ use anyhow::{Context, Result, ensure};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tests::harness::{
-    Bench, Hosting, Kind, ONE_REGION, Options, Page, SIMULATED, Server, Session, alone, beside, by,
-    say, target,
+    Fixture, Hosting, Kind, ONE_REGION, Options, Page, SIMULATED, Server, Session, by,
+    run_exclusive, run_parallel, say, target,
 };
 use types::verdict::HistoryVerdict;
 use types::{action::Action, frame::Life, store::Command, workload::Workload};
@@ -194,12 +194,12 @@ pub(crate) fn writing_time() -> Option<Duration> {
 /// Runs a test in isolation if timings are measured.
 async fn measure<F, Fut>(body: F) -> Result<()>
 where
-    F: FnOnce(Arc<Bench>) -> Fut,
+    F: FnOnce(Arc<Fixture>) -> Fut,
     Fut: Future<Output = Result<()>>,
 {
     match writing_time() {
-        Some(_) => alone(body).await,
-        None => beside(body).await,
+        Some(_) => run_exclusive(body).await,
+        None => run_parallel(body).await,
     }
 }
 
@@ -232,7 +232,7 @@ impl Measured {
 }
 
 /// Prints figures and saves them. `more` distinguishes the file from those of other tests.
-pub(crate) fn write(bench: &Bench, more: &str, figures: &[Measured]) -> Result<()> {
+pub(crate) fn write(bench: &Fixture, more: &str, figures: &[Measured]) -> Result<()> {
     let list: Vec<Value> = figures
         .iter()
         .map(|Measured { name, value, unit }| {
@@ -271,7 +271,7 @@ async fn measure_first_election_and_store_restart() -> Result<()> {
             let page = Page::new(session.clone(), &url);
             openings.push(page.task(UNTIL_LEADER, &[]).await?);
         }
-        let page = Page::new(session.clone(), &bench.address(""));
+        let page = Page::new(session.clone(), &bench.page_url(""));
         page.open().await?;
         let first = page.leader().await?.id;
         let followers = page.frame().await?.stores.into_iter().map(|store| store.id);
@@ -281,7 +281,7 @@ async fn measure_first_election_and_store_restart() -> Result<()> {
         for time in 0..times {
             let victim = victims[time % victims.len()];
             page.crash(victim).await?;
-            page.life(victim, &Life::Crashed).await?;
+            page.wait_for_state(victim, &Life::Crashed).await?;
             restart.push(page.task(RESTART, &[json!(victim.get())]).await?);
         }
         if writing_time().is_none() {
@@ -334,7 +334,7 @@ impl Work {
 
 /// Starts a Chromium with background throttling, and a dedicated server. Returns `None` for
 /// Firefox, which does not report layouts and shares its processes between pages.
-async fn measured(bench: &Bench) -> Result<Option<(Arc<Session>, Server)>> {
+async fn measured(bench: &Fixture) -> Result<Option<(Arc<Session>, Server)>> {
     if bench.kind != Kind::Chromium {
         return Ok(None);
     }
@@ -348,7 +348,7 @@ async fn measured(bench: &Bench) -> Result<Option<(Arc<Session>, Server)>> {
 
 /// Opens a cluster with the default settings, and waits for its leader.
 async fn shown(
-    bench: &Bench,
+    bench: &Fixture,
     (session, server): &(Arc<Session>, Server),
     stores: u32,
 ) -> Result<(Page, Opening)> {
@@ -383,7 +383,7 @@ fn is_for_visitors(path: &str) -> bool {
 
 #[tokio::test]
 async fn initial_load_makes_few_requests() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;
         // The page loads the rest when the cluster runs.
@@ -653,12 +653,12 @@ async fn long_run(folder: &Path, seconds: u32) -> Result<PathBuf> {
 
 /// Opens a saved run in a new browser, using the same code path as a run that has just finished.
 /// Returns the page and the milliseconds until the run is drawn.
-async fn open_run(bench: &Bench, file: &Path) -> Result<(Page, f64)> {
+async fn open_run(bench: &Fixture, file: &Path) -> Result<(Page, f64)> {
     // A shared browser would retain memory from other tests.
     let (session, _) = measured(bench)
         .await?
         .context("only Chromium is measured")?;
-    let page = Page::new(session, &bench.address(&format!("{SIMULATED}&own_raft=1")));
+    let page = Page::new(session, &bench.page_url(&format!("{SIMULATED}&own_raft=1")));
     page.open().await?;
     page.find(&by("own-file")).await?;
     page.task::<Value>(TIME_OPENING, &[]).await?;

@@ -1,7 +1,7 @@
 //! Tests of *My test fails*: pasted lines, the catalog, and demos.
 
 use anyhow::{Result, ensure};
-use tests::harness::{PATIENCE, beside, by, until};
+use tests::harness::{TIMEOUT, by, run_parallel, until};
 use types::frame::Frame;
 
 use crate::rows::press;
@@ -12,7 +12,7 @@ const LOADED: &str = "return performance.getEntriesByType('resource')
 
 #[tokio::test]
 async fn pasted_line_opens_checklist_and_bug_can_be_tried() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("").await?;
         page.leader().await?;
         let early: Vec<String> = page.script(LOADED, &[]).await?;
@@ -51,7 +51,7 @@ async fn pasted_line_opens_checklist_and_bug_can_be_tried() -> Result<()> {
 
 #[tokio::test]
 async fn show_me_plays_bug_until_violation() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let line = "lastIndex%209%20%3C%20appliedIndex%2026";
         let page = bench.page(&format!("&stores=5&symptom={line}")).await?;
         page.click(&by("finder-cause").with("cause", "snapshot-keeps-log"))
@@ -72,7 +72,7 @@ async fn show_me_plays_bug_until_violation() -> Result<()> {
         );
         // The visitor's own cluster is not affected.
         page.click(&by("past-live")).await?;
-        until("the card is gone", PATIENCE, || async {
+        until("the card is gone", TIMEOUT, || async {
             Ok((!page.shows(&card).await?).then_some(()))
         })
         .await?;
@@ -83,7 +83,7 @@ async fn show_me_plays_bug_until_violation() -> Result<()> {
 
 #[tokio::test]
 async fn user_can_guess_cause_of_run() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("&symptom=find%20no%20region").await?;
         page.click(&by("finder-guess")).await?;
         page.find(&by("guesses")).await?;
@@ -101,7 +101,7 @@ async fn user_can_guess_cause_of_run() -> Result<()> {
 
 #[tokio::test]
 async fn unmatched_text_leads_to_catalog_and_own_raft() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench
             .page("&symptom=nothing%20works%20today&lang=zh")
             .await?;

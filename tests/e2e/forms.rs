@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Context, Result, ensure};
-use tests::harness::{PATIENCE, Page, Selector, beside, by, until};
+use tests::harness::{Page, Selector, TIMEOUT, by, run_parallel, until};
 use types::frame::Life;
 use types::id::StoreId;
 use types::settings::Settings;
@@ -15,7 +15,7 @@ const ENTER: &str = "\u{e007}";
 
 /// Selects an option in a dropdown, like a user.
 pub(crate) async fn pick(page: &Page, list: &Selector, value: &str) -> Result<()> {
-    page.unfold(list).await?;
+    page.expand(list).await?;
     let choose = "const list = document.querySelector(arguments[0]);
         list.value = arguments[1];
         list.dispatchEvent(new Event('change', { bubbles: true }));
@@ -29,7 +29,7 @@ pub(crate) async fn pick(page: &Page, list: &Selector, value: &str) -> Result<()
 async fn shows(page: &Page, field: &Selector, wanted: &str) -> Result<()> {
     let script = "return document.querySelector(arguments[0])?.value ?? null";
     let what = format!("{field} shows {wanted:?}");
-    until(what, PATIENCE, || async {
+    until(what, TIMEOUT, || async {
         let with = [field.to_string().into()];
         let value: Option<String> = page.script(script, &with).await?;
         Ok((value.as_deref() == Some(wanted)).then_some(()))
@@ -39,7 +39,7 @@ async fn shows(page: &Page, field: &Selector, wanted: &str) -> Result<()> {
 
 #[tokio::test]
 async fn a_region_is_split_at_the_key_that_was_typed_without_a_pause() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page(MANY).await?;
         led(&page).await?;
         for key in ["apple", "pear"] {
@@ -57,7 +57,7 @@ async fn a_region_is_split_at_the_key_that_was_typed_without_a_pause() -> Result
 
 #[tokio::test]
 async fn two_stores_can_be_isolated_at_once() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("&stores=5").await?;
         page.leader().await?;
         press(&page, "4x5xkr").await?;
@@ -75,7 +75,7 @@ async fn two_stores_can_be_isolated_at_once() -> Result<()> {
 
 #[tokio::test]
 async fn the_list_of_injected_bugs_shows_that_of_the_selected_store() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("&stores=3").await?;
         page.leader().await?;
         page.click(&by("tab-store")).await?;
@@ -102,7 +102,7 @@ async fn the_list_of_injected_bugs_shows_that_of_the_selected_store() -> Result<
 
 #[tokio::test]
 async fn new_cluster_form_reflects_preset() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("&stores=5&preset=mit6824").await?;
         page.leader().await?;
         page.click(&by("cluster-menu")).await?;
@@ -122,13 +122,13 @@ async fn new_cluster_form_reflects_preset() -> Result<()> {
 
 #[tokio::test]
 async fn warns_about_settings_that_prevent_election() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("&stores=3&loss_permille=1000").await?;
         page.find(&by("banner-no-leader")).await?;
         page.click(&by("banner-change")).await?;
         page.find(&by("dialog-warning")).await?;
         page.fill(&by("field-loss_permille"), "0").await?;
-        until("the warning is gone", PATIENCE, || async {
+        until("the warning is gone", TIMEOUT, || async {
             let is_shown = page.shows(&by("dialog-warning")).await?;
             Ok((!is_shown).then_some(()))
         })
@@ -147,14 +147,14 @@ async fn places(page: &Page) -> Result<BTreeMap<String, String>> {
 
 #[tokio::test]
 async fn wiped_store_keeps_position_and_shows_lost_vote() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.live_page(MANY).await?;
         let leader = led(&page).await?;
         let lost = members(&page, &[leader]).await?;
         let lost = *lost.first().context("nobody follows")?;
         let before = places(&page).await?;
         choose(&page, lost, "menu-crash").await?;
-        page.life(lost, &Life::Crashed).await?;
+        page.wait_for_state(lost, &Life::Crashed).await?;
         choose(&page, lost, "menu-wipe").await?;
         page.click(&by("confirm-yes")).await?;
         let number = lost.get().to_string();

@@ -1,7 +1,7 @@
 //! Tests of keyboard focus, and of shortcuts after a click.
 
 use anyhow::Result;
-use tests::harness::{PATIENCE, Page, beside, by, until};
+use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
 
 use crate::rows::press;
 
@@ -14,7 +14,7 @@ const LEFT: &str = "\u{e012}";
 async fn focused(page: &Page, wanted: &str) -> Result<()> {
     let script = "const { dataset, tagName } = document.activeElement;
         return dataset.testid ?? tagName;";
-    until(format!("{wanted} has the focus"), PATIENCE, || async {
+    until(format!("{wanted} has the focus"), TIMEOUT, || async {
         let now: String = page.script(script, &[]).await?;
         Ok((now == wanted).then_some(()))
     })
@@ -29,7 +29,7 @@ async fn focus(page: &Page, id: &str) -> Result<()> {
 
 #[tokio::test]
 async fn space_after_click_pauses_without_clicking_again() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("").await?;
         page.leader().await?;
         page.click(&by("speed-500")).await?;
@@ -45,7 +45,7 @@ async fn space_after_click_pauses_without_clicking_again() -> Result<()> {
 
 #[tokio::test]
 async fn dialog_traps_and_restores_focus() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("").await?;
         focus(&page, "settings-open").await?;
         press(&page, ENTER).await?;
@@ -66,7 +66,7 @@ async fn dialog_traps_and_restores_focus() -> Result<()> {
 
 #[tokio::test]
 async fn arrow_keys_select_speeds_and_tabs() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("").await?;
         page.leader().await?;
         focus(&page, "speed-1000").await?;

@@ -2,7 +2,7 @@
 
 use anyhow::{Result, ensure};
 use serde::Deserialize;
-use tests::harness::{PATIENCE, Page, beside, by, until};
+use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
 
 /// The data attributes of the shown step.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -14,7 +14,7 @@ struct Step {
 /// Waits until the script has prepared this step, and returns its state.
 pub(crate) async fn prepared(page: &Page, step: usize) -> Result<String> {
     // On a busy machine, the script can be slow.
-    until(format!("step {step} is ready"), PATIENCE * 3, || async {
+    until(format!("step {step} is ready"), TIMEOUT * 3, || async {
         let shown: Vec<Step> = page.data(&by("lesson-step")).await?;
         let ready = shown
             .into_iter()
@@ -27,7 +27,7 @@ pub(crate) async fn prepared(page: &Page, step: usize) -> Result<String> {
 
 #[tokio::test]
 async fn completing_lesson_offers_next_one() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("&lesson=three-of-five").await?;
         ensure!(prepared(&page, 0).await? == "open", "nothing to do");
         // The reader performs the first write.
@@ -60,7 +60,7 @@ async fn completing_lesson_offers_next_one() -> Result<()> {
 
 #[tokio::test]
 async fn timeline_shows_crash_from_before_step() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("&lesson=four-disks&step=3").await?;
         prepared(&page, 2).await?;
         // The present is at the right edge.
@@ -68,7 +68,7 @@ async fn timeline_shows_crash_from_before_step() -> Result<()> {
             const bar = document.querySelector('[data-testid=\"lane\"][data-store=\"5\"] .ln-down');
             const left = (element) => element?.getBoundingClientRect().left ?? Infinity;
             return (lanes?.getBoundingClientRect().right ?? 0) - left(bar) > 20";
-        until("it crashed a while ago", PATIENCE, || async {
+        until("it crashed a while ago", TIMEOUT, || async {
             let is_past: bool = page.script(ago, &[]).await?;
             Ok(is_past.then_some(()))
         })
@@ -80,7 +80,7 @@ async fn timeline_shows_crash_from_before_step() -> Result<()> {
 #[tokio::test]
 #[ignore = "further lessons"]
 async fn every_lesson_in_the_list_opens() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("&lesson=who-leads&step=2").await?;
         prepared(&page, 1).await?;
         page.click(&by("lessons-open")).await?;
@@ -90,7 +90,7 @@ async fn every_lesson_in_the_list_opens() -> Result<()> {
         let lessons: Vec<String> = page.script(links, &[]).await?;
         ensure!(lessons.len() >= 16, "only {lessons:?}");
         for lesson in lessons {
-            let address = bench.address(&format!("&lesson={lesson}"));
+            let address = bench.page_url(&format!("&lesson={lesson}"));
             let page = Page::new(page.session.clone(), &address);
             page.open().await?;
             prepared(&page, 0).await?;
@@ -102,7 +102,7 @@ async fn every_lesson_in_the_list_opens() -> Result<()> {
 
 #[tokio::test]
 async fn unknown_lesson_shows_error_and_cluster_runs() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("&lesson=no-such-lesson").await?;
         let reason = page.text(&by("lesson-failure")).await?;
         ensure!(reason.contains("no-such-lesson"), "{reason}");
@@ -114,7 +114,7 @@ async fn unknown_lesson_shows_error_and_cluster_runs() -> Result<()> {
 
 #[tokio::test]
 async fn scene_plays_and_returns_to_own_cluster() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("").await?;
         page.leader().await?;
         let own = page.frame().await?.now;
@@ -124,7 +124,7 @@ async fn scene_plays_and_returns_to_own_cluster() -> Result<()> {
         let clock = "return document.querySelector('[data-testid=clock]').textContent";
         let first: String = page.script(clock, &[]).await?;
         page.click(&by("transport-play")).await?;
-        until("the scene plays", PATIENCE, || async {
+        until("the scene plays", TIMEOUT, || async {
             let now: String = page.script(clock, &[]).await?;
             Ok((now != first).then_some(()))
         })

@@ -1,17 +1,17 @@
 //! Tests of links with settings, and of the settings form.
 
 use anyhow::{Result, ensure};
-use tests::harness::{Page, beside, by};
+use tests::harness::{Page, by, run_parallel};
 use types::frame::Frame;
 
 use crate::rows::press;
 
 #[tokio::test]
 async fn link_to_existing_cluster_shows_diff_and_offers_reset() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let old = bench.live_page("").await?;
         old.put("apple", "1").await?;
-        let link = bench.address("&stores=3&preset=etcd&utm_source=mail");
+        let link = bench.page_url("&stores=3&preset=etcd&utm_source=mail");
         let page = Page::new(old.session.clone(), &link);
         page.open().await?;
         let differs = page.text(&by("banner-differences")).await?;
@@ -37,7 +37,7 @@ async fn link_to_existing_cluster_shows_diff_and_offers_reset() -> Result<()> {
 
 #[tokio::test]
 async fn latency_range_applies_after_both_ends_are_typed() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("").await?;
         page.click(&by("settings-open")).await?;
         for (field, text) in [("latency_ms_min", "50"), ("latency_ms_max", "80")] {

@@ -1,7 +1,7 @@
 //! Tests of network partitions.
 
 use anyhow::{Result, bail, ensure};
-use tests::harness::{Page, beside, by};
+use tests::harness::{Page, by, run_parallel};
 use types::action::OperationId;
 use types::frame::{Frame, Life, OperationState, StoreFrame};
 use types::id::StoreId;
@@ -65,7 +65,7 @@ async fn ask_without_answer(page: &Page, via: StoreId) -> Result<()> {
 }
 
 async fn all_logs_are_equal(page: &Page) -> Result<()> {
-    let level = page.level().await?;
+    let level = page.wait_for_convergence().await?;
     let mut logs = Vec::new();
     for store in &level.stores {
         let view = page.store(store.id).await?;
@@ -89,11 +89,11 @@ async fn all_logs_are_equal(page: &Page) -> Result<()> {
 
 #[tokio::test]
 async fn isolated_leader_stalls_and_logs_converge_after_heal() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("&client_timeout_ms=1000").await?;
         let old = page.leader().await?;
         page.put("before", "1").await?;
-        let level = page.level().await?;
+        let level = page.wait_for_convergence().await?;
         let other = level
             .stores
             .iter()
@@ -154,12 +154,12 @@ async fn asks_first(page: &Page, store: StoreId, since: VirtualTime) -> Result<S
 
 #[tokio::test]
 async fn etcd_preset_keeps_term_of_isolated_store() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("&preset=etcd").await?;
         page.data_is(&by("preset"), "value", "etcd").await?;
         ensure!(page.text(&by("preset")).await? == "etcd");
         let leader = page.leader().await?.id;
-        let level = page.level().await?;
+        let level = page.wait_for_convergence().await?;
         let Some(lonely) = level.stores.iter().find(|store| store.id != leader) else {
             bail!("a leader alone")
         };
@@ -202,7 +202,7 @@ async fn etcd_preset_keeps_term_of_isolated_store() -> Result<()> {
 
 #[tokio::test]
 async fn clicking_link_opens_its_latency() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("").await?;
         page.leader().await?;
         let link = by("link-hit").with("from", "1").with("to", "2");

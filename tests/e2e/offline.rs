@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use anyhow::{Result, ensure};
 use serde::Deserialize;
 use serde_json::{Value, json};
-use tests::harness::{Hosting, Options, PATIENCE, Page, SUB_PATH, Server, beside, until};
+use tests::harness::{Hosting, Options, Page, SUB_PATH, Server, TIMEOUT, run_parallel, until};
 
 /// Caches the page immediately. `boot.js` would do so only after a delay.
 const COPY: &str = "
@@ -89,7 +89,7 @@ fn static_host() -> Hosting {
 async fn again(page: &Page) -> Result<[String; 2]> {
     let reload = "window.isOld = true; location.reload(); return null;";
     page.script::<Value>(reload, &[]).await?;
-    until("the page is loaded again", PATIENCE, || async {
+    until("the page is loaded again", TIMEOUT, || async {
         let is_new = "return !window.isOld || null";
         Ok(page
             .script::<Option<bool>>(is_new, &[])
@@ -106,7 +106,7 @@ async fn again(page: &Page) -> Result<[String; 2]> {
 async fn turns_into(page: &Page, build: &str) -> Result<()> {
     until(
         format!("the page is the {build} build"),
-        PATIENCE,
+        TIMEOUT,
         || async {
             let [page, script] = again(page).await?;
             ensure!(
@@ -130,7 +130,7 @@ async fn without_network(page: &Page, server: &Server) -> Result<[String; 2]> {
 
 #[tokio::test]
 async fn page_opens_offline_after_one_visit() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let server = bench.host(static_host()).await?;
         let session = bench.browser(&Options::default()).await?;
         let page = Page::new(session, &server.url(&format!("{SUB_PATH}?stores=3")));
@@ -146,7 +146,7 @@ async fn page_opens_offline_after_one_visit() -> Result<()> {
         page.task::<Value>(COPIED, &[]).await?;
         ensure!(without_network(&page, &server).await? == ["fast", "fast"]);
         let leader = "return document.querySelector('[data-leader]')?.dataset.leader || null";
-        let leader = until("a store leads", PATIENCE, || async {
+        let leader = until("a store leads", TIMEOUT, || async {
             page.script::<Option<String>>(leader, &[]).await
         });
         leader.await?;
@@ -157,7 +157,7 @@ async fn page_opens_offline_after_one_visit() -> Result<()> {
 
 #[tokio::test]
 async fn new_build_replaces_cached_build_atomically() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let server = bench.host(static_host()).await?;
         let session = bench.browser(&Options::default()).await?;
         let page = Page::new(session, &server.url(SUB_PATH));

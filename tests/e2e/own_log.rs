@@ -3,7 +3,7 @@
 
 use anyhow::{Result, ensure};
 use serde_json::json;
-use tests::harness::{beside, by};
+use tests::harness::{by, run_parallel};
 
 use crate::{own_raft::says, rows::press, screens::check};
 
@@ -36,7 +36,7 @@ pub(crate) const FREE_TEXT: &str = "S0 becomes leader in term 2\nS1 becomes lead
 
 #[tokio::test]
 async fn dropped_log_shows_violation_and_example_run() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("").await?;
         page.leader().await?;
         let _: serde_json::Value = page.task(DROP, &[json!(LOG)]).await?;
@@ -52,7 +52,7 @@ async fn dropped_log_shows_violation_and_example_run() -> Result<()> {
 
 #[tokio::test]
 async fn uncheckable_log_suggests_kit() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("").await?;
         page.leader().await?;
         let _: serde_json::Value = page.task(DROP, &[json!(FREE_TEXT)]).await?;
@@ -66,7 +66,7 @@ async fn uncheckable_log_suggests_kit() -> Result<()> {
 
 #[tokio::test]
 async fn example_log_shows_violation() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("").await?;
         page.leader().await?;
         page.click(&by("cluster-menu")).await?;

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 use serde_json::json;
-use tests::harness::{PATIENCE, Page, beside, by, root, until};
+use tests::harness::{Page, TIMEOUT, by, root, run_parallel, until};
 use tokio::process::Command;
 use types::frame::Frame;
 
@@ -130,7 +130,7 @@ pub(crate) async fn choose_file(page: &Page, file: &Path) -> Result<()> {
 
 /// Stops the search, which would otherwise take a CPU core from other tests for minutes.
 pub(crate) async fn stop_search(page: &Page) -> Result<()> {
-    page.find_within(&by("own-stop"), PATIENCE * 4).await?;
+    page.find_within(&by("own-stop"), TIMEOUT * 4).await?;
     page.click(&by("own-stop")).await
 }
 
@@ -141,7 +141,7 @@ async fn drop_file(page: &Page, name: &str, bytes: &[u8]) -> Result<()> {
 
 /// Waits until an element contains `text`.
 pub(crate) async fn says(page: &Page, id: &str, text: &str) -> Result<()> {
-    until(format!("{id} says {text}"), PATIENCE, || async {
+    until(format!("{id} says {text}"), TIMEOUT, || async {
         let shown = page.find(&by(id)).await?.text().await.unwrap_or_default();
         Ok(shown.contains(text).then_some(()))
     })
@@ -150,7 +150,7 @@ pub(crate) async fn says(page: &Page, id: &str, text: &str) -> Result<()> {
 
 #[tokio::test]
 async fn invalid_or_malicious_file_is_rejected() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("&own_raft=1").await?;
         let cases = [
             (
@@ -194,7 +194,7 @@ async fn invalid_or_malicious_file_is_rejected() -> Result<()> {
 
 #[tokio::test]
 async fn cluster_pauses_while_lab_is_open() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("&welcome=1").await?;
         let leader = page.leader().await?;
         page.put("apple", "red").await?;
@@ -217,7 +217,7 @@ async fn cluster_pauses_while_lab_is_open() -> Result<()> {
 
 #[tokio::test]
 async fn every_failure_kind_has_card_with_source_line() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let folder = tempfile::tempdir()?;
         copy(&root().join("tests/lab"), folder.path())?;
         for file in ["config.go", "persister.go", "raft.go"] {
@@ -246,7 +246,7 @@ async fn every_failure_kind_has_card_with_source_line() -> Result<()> {
 
 #[tokio::test]
 async fn bug_is_located_and_reported_fixed_after_rebuild() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let folder = tempfile::tempdir()?;
         let (bad, good) = (
             build(folder.path(), Some(BUG)).await?,
@@ -325,7 +325,7 @@ async fn cli_does_not_pass_tests_that_never_passed() -> Result<()> {
 
 #[tokio::test]
 async fn page_does_not_pass_an_inconclusive_test() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let folder = tempfile::tempdir()?;
         let head = "func TestReElection3A(t *testing.T) {";
         let skips = format!("{head} t.Skip()");

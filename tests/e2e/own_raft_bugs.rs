@@ -5,7 +5,7 @@ use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
 use serde::Deserialize;
-use tests::harness::{beside, root};
+use tests::harness::{root, run_parallel};
 use tokio::process::Command;
 
 use crate::own_raft::build_changed;
@@ -245,13 +245,13 @@ async fn are_named(mistakes: &[Mistake]) -> Result<()> {
 
 #[tokio::test]
 async fn impossible_client_response_is_reported() -> Result<()> {
-    beside(|_| async { are_named(&[REQUESTS_HAPPEN_TWICE]).await }).await
+    run_parallel(|_| async { are_named(&[REQUESTS_HAPPEN_TWICE]).await }).await
 }
 
 #[tokio::test]
 #[ignore = "further bugs"]
 async fn common_mistakes_are_reported_with_source_lines() -> Result<()> {
-    beside(|_| async {
+    run_parallel(|_| async {
         are_named(&[
             OLD_TERM_COMMITTED,
             APPLIED_AGAIN,

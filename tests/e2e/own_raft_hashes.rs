@@ -7,14 +7,14 @@ use anyhow::{Context, Result, ensure};
 use lab::{FromRunner, Schedule, ToRunner};
 use serde::Deserialize;
 use serde_json::{Value, json};
-use tests::harness::{Hosting, Options, Page, beside, until};
+use tests::harness::{Hosting, Options, Page, run_parallel, until};
 use tokio::process::Command;
 use types::codec;
 
 use crate::own_raft::build;
 
 /// Fifty schedules take a minute on a busy machine.
-const PATIENCE_MAX: Duration = Duration::from_secs(240);
+const LONG_TIMEOUT: Duration = Duration::from_secs(240);
 
 /// The URL path of the program on the page's host.
 const PROGRAM: &str = "/own.wasm";
@@ -84,7 +84,7 @@ async fn fifty_runs_match_between_browser_and_node() -> Result<()> {
 }
 
 async fn compare(count: usize) -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let folder = tempfile::tempdir()?;
         let program = build(folder.path(), None).await?;
         let runs = in_node(&program, count).await?;
@@ -109,7 +109,7 @@ async fn compare(count: usize) -> Result<()> {
         let orders: Vec<Vec<u8>> = runs.iter().map(order).collect();
         page.task::<Value>(RUN, &[json!(PROGRAM), json!(orders)])
             .await?;
-        let results = until("all runs have ended", PATIENCE_MAX, || async {
+        let results = until("all runs have ended", LONG_TIMEOUT, || async {
             let all = "return window.answers.length === a[0] ? window.answers : null;";
             page.task::<Option<Vec<Vec<u8>>>>(all, &[json!(count)])
                 .await

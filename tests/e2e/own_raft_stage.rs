@@ -6,7 +6,7 @@ use lab_protocol::{FromLab, StageRequest, ToLab};
 use lab_worker::Player;
 use protocol::{FromConductor, OtherRun, ReplayResult, ToConductor};
 use serde_json::json;
-use tests::harness::{beside, by, root};
+use tests::harness::{by, root, run_parallel};
 use types::{codec, time::VirtualTime};
 
 use crate::{own_raft::says, screens::check};
@@ -28,7 +28,7 @@ const ASK_WORKER: &str = "
 
 #[tokio::test]
 async fn trace_frames_match_native_frames() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let run = SavedRun::read(&std::fs::read(root().join("www/own-raft.lesson.run"))?)?;
         let run = OtherRun::Trace {
             lines: run.result.lines,
@@ -61,7 +61,7 @@ async fn trace_frames_match_native_frames() -> Result<()> {
 
 #[tokio::test]
 async fn lesson_leads_from_vote_to_buggy_line() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("&own_raft=lesson").await?;
         page.find(&by("store").with("mark", "is-broken")).await?;
         // The stage shows the request and the voter's state changes.

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
-use tests::harness::{Bench, Page, beside, by, root};
+use tests::harness::{Fixture, Page, by, root, run_parallel};
 use tokio::process::Command;
 
 use crate::{
@@ -18,7 +18,7 @@ const RUNS: &str = "4";
 /// Both parts share one build.
 #[tokio::test]
 async fn tinykv_stores_use_memory_files_and_accept_commands() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let folder = tempfile::tempdir()?;
         let program = folder.path().join("store.wasm");
         build_and_search(&program).await?;
@@ -48,7 +48,7 @@ async fn build_and_search(program: &Path) -> Result<()> {
 }
 
 /// A put reaches the disk of a store, and a get finds it after the store has crashed.
-async fn act_by_hand(bench: &Bench, program: &Path) -> Result<()> {
+async fn act_by_hand(bench: &Fixture, program: &Path) -> Result<()> {
     let page = bench.page("&own_raft=1").await?;
     choose_file(&page, program).await?;
     stop_search(&page).await?;

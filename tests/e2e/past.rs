@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use anyhow::{Context, Result, ensure};
 use protocol::Run;
-use tests::harness::{PATIENCE, Page, beside, by, until};
+use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
 use types::{
     action::Action,
     frame::{Frame, Life},
@@ -87,7 +87,7 @@ async fn record(
         page.data_is(&by("event"), "value", &event.to_string())
             .await?;
         // The inspector queries the store's worker, so it lags slightly.
-        let caught_up = until("the inspector has caught up", PATIENCE, || async {
+        let caught_up = until("the inspector has caught up", TIMEOUT, || async {
             let (frame, shown) = (page.frame().await?, shown(page).await?);
             let store = frame.stores.iter().find(|store| store.id == watched);
             let store = store.context("the watched store is there")?;
@@ -114,7 +114,7 @@ async fn record(
 async fn is_shown(page: &Page, moment: &Shown) -> Result<()> {
     at_event(page, &moment["event"]).await?;
     let what = format!("what was shown at event {}", moment["event"]);
-    let same = until(what, PATIENCE, || async {
+    let same = until(what, TIMEOUT, || async {
         Ok((shown(page).await? == *moment).then_some(()))
     });
     if let Err(error) = same.await {
@@ -137,7 +137,7 @@ async fn replay_matches_hundred_live_moments() -> Result<()> {
 
 /// Compares `count` moments in each of the five phases of a run.
 async fn are_shown_as_they_were(count: usize) -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.live_page("&stores=3&replicas=3&scheduler=on").await?;
         let leader = page.leader().await?.id;
         let stores = page.frame().await?.stores;
@@ -206,7 +206,7 @@ async fn are_shown_as_they_were(count: usize) -> Result<()> {
 
 #[tokio::test]
 async fn timeline_click_shows_former_leader() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("&stores=5").await?;
         let first = page.leader().await?;
         let led = page.frame().await?.now;
@@ -239,7 +239,7 @@ async fn timeline_click_shows_former_leader() -> Result<()> {
         page.data_is(&leader, "life", "up").await?;
         // The past cannot be changed.
         press(&page, "k").await?;
-        ensure!(page.life(first.id, &Life::Crashed).await.is_ok());
+        ensure!(page.wait_for_state(first.id, &Life::Crashed).await.is_ok());
         page.data_is(&leader, "life", "up").await?;
         press(&page, " ").await?;
         page.data_is(&leader, "life", "crashed").await?;
@@ -252,11 +252,11 @@ async fn timeline_click_shows_former_leader() -> Result<()> {
 
 #[tokio::test]
 async fn why_explains_leadership_and_shows_each_reason() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("&stores=5&replicas=5").await?;
         let first = page.leader().await?.id;
         page.crash(first).await?;
-        page.life(first, &Life::Crashed).await?;
+        page.wait_for_state(first, &Life::Crashed).await?;
         let second = page.leader().await?.id;
         select(&page, second).await?;
         page.click(&by("why-ask")).await?;
@@ -283,11 +283,11 @@ async fn why_explains_leadership_and_shows_each_reason() -> Result<()> {
 
 #[tokio::test]
 async fn opening_recording_preserves_own_cluster() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let teacher = bench.page("&stores=5&replicas=5").await?;
         let first = teacher.leader().await?.id;
         teacher.crash(first).await?;
-        teacher.life(first, &Life::Crashed).await?;
+        teacher.wait_for_state(first, &Life::Crashed).await?;
         teacher.leader().await?;
         teacher.pause().await?;
         let end = teacher.hashes().await?;
@@ -336,17 +336,17 @@ async fn opening_recording_preserves_own_cluster() -> Result<()> {
 
 #[tokio::test]
 async fn share_link_opens_same_moment() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let teacher = bench.page("&stores=5&replicas=5").await?;
         let first = teacher.leader().await?.id;
         teacher.crash(first).await?;
-        teacher.life(first, &Life::Crashed).await?;
+        teacher.wait_for_state(first, &Life::Crashed).await?;
         teacher.leader().await?;
         teacher.pause().await?;
         let moment = teacher.hashes().await?;
         teacher.click(&by("share-open")).await?;
         let read = "return document.querySelector('[data-testid=share-link]')?.value ?? null";
-        let link = until("a link", PATIENCE, || async {
+        let link = until("a link", TIMEOUT, || async {
             teacher.script::<Option<String>>(read, &[]).await
         })
         .await?;
@@ -371,7 +371,7 @@ async fn share_link_opens_same_moment() -> Result<()> {
             })
             .await?;
         ensure!(frame.stores.len() == 5, "{} stores", frame.stores.len());
-        student.life(first, &Life::Crashed).await?;
+        student.wait_for_state(first, &Life::Crashed).await?;
         student.put("key", "1").await
     })
     .await
@@ -379,7 +379,7 @@ async fn share_link_opens_same_moment() -> Result<()> {
 
 #[tokio::test]
 async fn scene_opens_at_key_moment_and_continues() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("&stores=3&scene=figure-8").await?;
         page.find(&by("scene")).await?;
         for (store, role) in [("1", "leader"), ("2", "follower")] {
@@ -399,7 +399,7 @@ async fn scene_opens_at_key_moment_and_continues() -> Result<()> {
 
 #[tokio::test]
 async fn run_until_event_kind_works_in_both_directions() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("&stores=3").await?;
         let first = page.leader().await?;
         page.pause().await?;
@@ -427,7 +427,7 @@ async fn run_until_event_kind_works_in_both_directions() -> Result<()> {
 
 #[tokio::test]
 async fn run_pauses_at_message_and_rewinds_to_vote() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("&stores=3&replicas=3").await?;
         let first = page.leader().await?.id;
         page.pause().await?;

@@ -2,7 +2,7 @@
 
 use anyhow::{Result, ensure};
 use serde_json::Value;
-use tests::harness::{Options, PATIENCE, Page, beside, by, until};
+use tests::harness::{Options, Page, TIMEOUT, by, run_parallel, until};
 use types::{action::Action, id::StoreId, store::AdminCommand, store::AdminRequest};
 
 use crate::{lessons::prepared, rows::press};
@@ -18,7 +18,7 @@ async fn stores(page: &Page) -> Result<Vec<Value>> {
 }
 
 async fn shows_stores(page: &Page, wanted: &[Value]) -> Result<()> {
-    until("the stage is as before", PATIENCE, || async {
+    until("the stage is as before", TIMEOUT, || async {
         Ok((stores(page).await? == wanted).then_some(()))
     })
     .await
@@ -26,7 +26,7 @@ async fn shows_stores(page: &Page, wanted: &[Value]) -> Result<()> {
 
 #[tokio::test]
 async fn paused_joint_phase_survives_reloads() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.live_page("&replicas=3").await?;
         page.put("kept", "1").await?;
         press(&page, "j1245\u{e007}").await?;
@@ -50,7 +50,7 @@ async fn paused_joint_phase_survives_reloads() -> Result<()> {
 
 #[tokio::test]
 async fn lesson_step_and_scene_moment_survive_a_reload() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("&lesson=three-of-five").await?;
         prepared(&page, 0).await?;
         page.click(&by("lesson-do")).await?;
@@ -58,7 +58,7 @@ async fn lesson_step_and_scene_moment_survive_a_reload() -> Result<()> {
         reload(&page).await?;
         prepared(&page, 1).await?;
 
-        let page = Page::new(page.session.clone(), &bench.address("&disks=simulated"));
+        let page = Page::new(page.session.clone(), &bench.page_url("&disks=simulated"));
         page.open().await?;
         page.click(&by("cluster-menu")).await?;
         page.click(&by("scene-figure-8")).await?;
@@ -75,7 +75,7 @@ async fn lesson_step_and_scene_moment_survive_a_reload() -> Result<()> {
 
 #[tokio::test]
 async fn exercise_survives_a_reload_in_its_own_tab_only() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let url = "/?cluster=exercise&disks=simulated&hooks=1&scenario=examples/week5.toml";
         let session = bench.browser(&Options::default()).await?;
         let page = Page::new(session, &bench.server.url(url));

@@ -1,7 +1,7 @@
 //! Tests of crashes scheduled for critical moments, with real workers and disks.
 
 use anyhow::{Context, Result, ensure};
-use tests::harness::{PATIENCE, beside, by, until};
+use tests::harness::{TIMEOUT, by, run_parallel, until};
 use types::{frame::Life, id::StoreId};
 
 use crate::rows::{On, at, choose, field, follower, rows_of};
@@ -16,11 +16,11 @@ async fn hard_state(on: On<'_>, store: StoreId) -> Result<[Option<String>; 2]> {
 
 #[tokio::test]
 async fn crash_before_vote_persists_no_vote() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.live_page("&stores=5&replicas=5").await?;
         let on = (&*bench, &page);
         page.put("key", "1").await?;
-        page.level().await?;
+        page.wait_for_convergence().await?;
         let (leader, voter) = (page.leader().await?, follower(&page).await?);
         let before = hard_state(on, voter).await?;
         ensure!(
@@ -28,20 +28,20 @@ async fn crash_before_vote_persists_no_vote() -> Result<()> {
             "{before:?}"
         );
         choose(&page, voter, "menu-crash-before-vote").await?;
-        until("the store says that it waits", PATIENCE, || async {
+        until("the store says that it waits", TIMEOUT, || async {
             let text = page.text(&at(voter)).await?;
             Ok(text.contains("crashes on vote").then_some(()))
         })
         .await?;
         choose(&page, voter, "menu-campaign").await?;
-        page.life(voter, &Life::Crashed).await?;
+        page.wait_for_state(voter, &Life::Crashed).await?;
         page.find(&by("notice").with("notice", "Crashed")).await?;
         page.click(&by("dock-events")).await?;
         page.find(&by("fact").with("fact", "crashed")).await?;
         let after = hard_state(on, voter).await?;
         ensure!(after == before, "{before:?} became {after:?}");
         choose(&page, voter, "menu-start").await?;
-        page.life(voter, &Life::Up).await?;
+        page.wait_for_state(voter, &Life::Up).await?;
         page.put("key", "2").await
     })
     .await

@@ -11,7 +11,8 @@ use cluster::{ExternalInput, Recording};
 use protocol::{Hashes, Run};
 use raftstore::audit;
 use tests::harness::{
-    ONE_REGION, Options, PATIENCE, Page, SIMULATED, alone, beside, by, say, target, until,
+    ONE_REGION, Options, Page, SIMULATED, TIMEOUT, by, run_exclusive, run_parallel, say, target,
+    until,
 };
 use types::action::Action;
 use types::frame::{Life, StoreFrame};
@@ -46,7 +47,7 @@ fn as_end(hashes: &Hashes) -> SegmentEnd {
 
 /// Waits for a download to complete.
 pub(crate) async fn downloaded(folder: &Path) -> Result<PathBuf> {
-    until("the download is complete", PATIENCE, || async {
+    until("the download is complete", TIMEOUT, || async {
         let mut files = Vec::new();
         for entry in std::fs::read_dir(folder)? {
             files.push(entry?.path());
@@ -77,7 +78,7 @@ async fn download(page: &Page, entry: &str, folder: &Path, keep: &Path) -> Resul
 }
 
 /// Checks a file with `crates/dev/cli`, if `cargo xtask` runs this suite.
-fn judged_by_tools(judge: &str, file: &Path) -> Result<()> {
+fn check_with_cli(judge: &str, file: &Path) -> Result<()> {
     let Some(tools) = std::env::var_os("E2E_TOOLS") else {
         return Ok(());
     };
@@ -99,11 +100,11 @@ async fn story(page: &Page) -> Result<()> {
     let first = page.leader().await?.id;
     page.put("one", "1").await?;
     page.crash(first).await?;
-    page.life(first, &Life::Crashed).await?;
+    page.wait_for_state(first, &Life::Crashed).await?;
     page.leader().await?;
     page.put("two", "2").await?;
     page.start(first).await?;
-    page.life(first, &Life::Up).await?;
+    page.wait_for_state(first, &Life::Up).await?;
     let leader = page.leader().await?.id;
     let stores: Vec<StoreId> = page.frame().await?.stores.iter().map(|s| s.id).collect();
     let others = stores
@@ -124,7 +125,7 @@ async fn story(page: &Page) -> Result<()> {
     page.leader().await?;
     page.put("four", "4").await?;
     page.act(Action::Heal).await?;
-    page.level().await?;
+    page.wait_for_convergence().await?;
     page.put("five", "5").await?;
     page.run(Run::Speed(500)).await?;
     page.put("six", "6").await
@@ -132,14 +133,14 @@ async fn story(page: &Page) -> Result<()> {
 
 #[tokio::test]
 async fn recording_replays_natively_to_same_hashes() -> Result<()> {
-    alone(|bench| async move {
+    run_exclusive(|bench| async move {
         let folder = tempfile::tempdir()?;
         let downloads = Some(folder.path().to_owned());
         let options = Options {
             downloads,
             ..Options::default()
         };
-        let page = Page::new(bench.browser(&options).await?, &bench.address(""));
+        let page = Page::new(bench.browser(&options).await?, &bench.page_url(""));
         page.open().await?;
         story(&page).await?;
         page.pause().await?;
@@ -166,7 +167,7 @@ async fn recording_replays_natively_to_same_hashes() -> Result<()> {
             "replayed {end:#?}, shown {shown:#?}"
         );
         ensure!(end.stores.len() == 5, "not all stores are up: {end:?}");
-        judged_by_tools("replay", &kept)?;
+        check_with_cli("replay", &kept)?;
 
         let kept = target("e2e")?.join(format!("{}.disks", bench.file_stem()));
         let bytes = download(&page, "menu-disks", folder.path(), &kept).await?;
@@ -179,7 +180,7 @@ async fn recording_replays_natively_to_same_hashes() -> Result<()> {
             kept.display(),
             report.findings
         );
-        judged_by_tools("check-disk", &kept)
+        check_with_cli("check-disk", &kept)
     })
     .await
 }
@@ -221,7 +222,7 @@ async fn more_seeds_match_between_workers_and_native() -> Result<()> {
 }
 
 async fn live_as_natively(seeds: Range<u64>) -> Result<()> {
-    alone(|bench| async move {
+    run_exclusive(|bench| async move {
         let weather = [
             ("loss_permille", 60),
             ("duplicate_permille", 60),
@@ -271,7 +272,7 @@ async fn live_as_natively(seeds: Range<u64>) -> Result<()> {
 
 #[tokio::test]
 async fn recording_exports_while_cluster_runs() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;
         page.put("one", "1").await?;
@@ -289,13 +290,13 @@ async fn recording_exports_while_cluster_runs() -> Result<()> {
 
 #[tokio::test]
 async fn cluster_and_timeline_export_in_both_image_formats() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let folder = tempfile::tempdir()?;
         let options = Options {
             downloads: Some(folder.path().to_owned()),
             ..Options::default()
         };
-        let page = Page::new(bench.browser(&options).await?, &bench.address(SIMULATED));
+        let page = Page::new(bench.browser(&options).await?, &bench.page_url(SIMULATED));
         page.open().await?;
         page.leader().await?;
         for part in ["stage", "dock"] {

@@ -2,7 +2,7 @@
 
 use anyhow::{Context, Result, ensure};
 use serde::Deserialize;
-use tests::harness::{PATIENCE, Page, beside, by, until};
+use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
 use types::frame::Life;
 use types::id::StoreId;
 
@@ -23,7 +23,7 @@ struct Drawn {
 
 /// Waits until the page shows `count` regions, each with its range, its epoch and its leader.
 async fn ruler_is_true(page: &Page, count: usize) -> Result<()> {
-    until("the ruler shows each region as it is", PATIENCE, || async {
+    until("the ruler shows each region as it is", TIMEOUT, || async {
         let drawn: Vec<Drawn> = page.data(&by("region")).await?;
         let frame = page.frame().await?;
         let text = |key: &[u8]| String::from_utf8_lossy(key).into_owned();
@@ -44,7 +44,7 @@ async fn ruler_is_true(page: &Page, count: usize) -> Result<()> {
 
 #[tokio::test]
 async fn split_is_persisted_on_another_store() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.live_page(MANY).await?;
         led(&page).await?;
         page.put("apple", "1").await?;
@@ -74,7 +74,7 @@ async fn split_is_persisted_on_another_store() -> Result<()> {
 
 #[tokio::test]
 async fn added_peer_receives_region_data() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.live_page(MANY).await?;
         led(&page).await?;
         page.put("apple", "1").await?;
@@ -99,7 +99,7 @@ async fn added_peer_receives_region_data() -> Result<()> {
 
 #[tokio::test]
 async fn menu_transfers_leadership() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page(MANY).await?;
         led(&page).await?;
         let store = follower(&page).await?;
@@ -116,7 +116,7 @@ async fn menu_transfers_leadership() -> Result<()> {
 
 #[tokio::test]
 async fn compaction_truncates_log_on_another_store() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page(MANY).await?;
         led(&page).await?;
         for key in ["apple", "pear", "plum"] {
@@ -159,14 +159,14 @@ async fn compaction_truncates_log_on_another_store() -> Result<()> {
 
 #[tokio::test]
 async fn second_region_accepts_writes_after_leader_crash() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page(MANY).await?;
         led(&page).await?;
         let second = split(&page, KEY).await?;
         show(&page, second).await?;
         let old = led(&page).await?;
         page.crash(old).await?;
-        page.life(old, &Life::Crashed).await?;
+        page.wait_for_state(old, &Life::Crashed).await?;
         page.frame_with("another store leads the second region", |frame| {
             leader(frame).filter(|new| *new != old)
         })
@@ -182,7 +182,7 @@ async fn second_region_accepts_writes_after_leader_crash() -> Result<()> {
 
 #[tokio::test]
 async fn rejected_request_shows_reason() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page(MANY).await?;
         led(&page).await?;
         page.click(&by("region-menu")).await?;
@@ -198,7 +198,7 @@ async fn rejected_request_shows_reason() -> Result<()> {
 
 #[tokio::test]
 async fn menu_explains_disabled_split_when_scheduler_is_down() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.live_page(MANY).await?;
         led(&page).await?;
         page.data_is(&by("scheduler"), "life", "up").await?;

@@ -17,7 +17,7 @@ use cluster::{
 use mutants::RULE_REGISTRIES;
 use scenario::Scenario;
 use serde_json::{Value, json};
-use tests::harness::{PATIENCE, Page, Selector, beside, by, until};
+use tests::harness::{Page, Selector, TIMEOUT, by, run_parallel, until};
 use types::{frame::Frame, id::StoreId, permission::PERMISSIONS};
 
 use crate::{
@@ -69,7 +69,7 @@ async fn tap(page: &Page, selector: &Selector) -> Result<()> {
         return element.contains(document.elementFromPoint(x, y)) ? { x, y } : null;";
     let with = [json!(selector.to_string())];
     let middle = || page.script::<Option<Value>>(MIDDLE, &with);
-    let point = until(format!("{selector} can be touched"), PATIENCE, middle).await?;
+    let point = until(format!("{selector} can be touched"), TIMEOUT, middle).await?;
     let touch = async |kind, points| {
         let touch = json!({ "type": kind, "touchPoints": points });
         let browser = page.session.driver.cdp();
@@ -81,11 +81,9 @@ async fn tap(page: &Page, selector: &Selector) -> Result<()> {
 }
 
 async fn is_recorded(page: &Page, command: Command, before: usize) -> Result<()> {
-    until(
-        format!("{} is recorded", command.id()),
-        PATIENCE,
-        || async { Ok((actions(page).await? > before).then_some(())) },
-    )
+    until(format!("{} is recorded", command.id()), TIMEOUT, || async {
+        Ok((actions(page).await? > before).then_some(()))
+    })
     .await
 }
 
@@ -111,7 +109,7 @@ async fn continues(page: &Page) -> Result<()> {
     run(page, STEP_BACK.command()).await?;
     page.data_is(&by("past"), "moving", "false").await?;
     run(page, CONTINUE.command()).await?;
-    until("the past is the present", PATIENCE, || async {
+    until("the past is the present", TIMEOUT, || async {
         Ok((!page.shows(&by("past")).await?).then_some(()))
     })
     .await?;
@@ -150,17 +148,19 @@ async fn runs_each_command(page: &Page, is_live: bool) -> Result<()> {
 
 #[tokio::test]
 async fn commands_work_in_simulated_cluster() -> Result<()> {
-    beside(|bench| async move { runs_each_command(&bench.page("").await?, false).await }).await
+    run_parallel(|bench| async move { runs_each_command(&bench.page("").await?, false).await })
+        .await
 }
 
 #[tokio::test]
 async fn commands_work_in_live_cluster() -> Result<()> {
-    beside(|bench| async move { runs_each_command(&bench.live_page("").await?, true).await }).await
+    run_parallel(|bench| async move { runs_each_command(&bench.live_page("").await?, true).await })
+        .await
 }
 
 #[tokio::test]
 async fn commands_work_in_embed_with_allow_list() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let all = [commands(StoreId::new(1)), vec![CHANGE_VOTERS.command()]].concat();
         let is_needed = |one| all.iter().any(|command| command.allowed_by() == Some(one));
         let needed = PERMISSIONS.into_iter().filter(|(_, one)| is_needed(*one));
@@ -173,7 +173,7 @@ async fn commands_work_in_embed_with_allow_list() -> Result<()> {
 
 #[tokio::test]
 async fn commands_work_by_touch_on_phone() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = &bench.page("").await?;
         let store = follower(page).await?;
         page.pause().await?;
@@ -197,7 +197,7 @@ async fn commands_work_by_touch_on_phone() -> Result<()> {
         run(STEP_BACK.command()).await?;
         page.data_is(&by("past"), "moving", "false").await?;
         run(CONTINUE.command()).await?;
-        until("a branch is open", PATIENCE, || async {
+        until("a branch is open", TIMEOUT, || async {
             let address = page.session.driver.current_url().await?;
             Ok(address.as_str().contains("cluster=branch-").then_some(()))
         })

@@ -12,8 +12,8 @@ use protocol::link::fragment;
 use serde_json::{Value, json};
 use simulator::golden::{self, Golden};
 use tests::harness::{
-    Bench, Hosting, ONE_REGION, Options, PATIENCE, Page, SIMULATED, SUB_PATH, Server, beside, by,
-    until,
+    Fixture, Hosting, ONE_REGION, Options, Page, SIMULATED, SUB_PATH, Server, TIMEOUT, by,
+    run_parallel, until,
 };
 use types::time::VirtualTime;
 
@@ -40,7 +40,7 @@ struct Visit {
 
 impl Visit {
     /// `site` is `both`, or `newest` to omit the current engine.
-    async fn new(bench: &Bench, site: &str, hosting: Hosting) -> Result<Self> {
+    async fn new(bench: &Fixture, site: &str, hosting: Hosting) -> Result<Self> {
         let sites = std::env::var_os("E2E_RELEASES").map(PathBuf::from);
         let sites =
             sites.context("run `cargo xtask test --all --only e2e-chromium -- releases`")?;
@@ -66,7 +66,7 @@ impl Visit {
         let script = "const { engine, phase } = document.documentElement.dataset;
             return location.href.startsWith(a[0]) && engine == a[1] && phase === 'open';";
         let wanted = [json!(self.url(&format!("e{engine}/"))), json!(engine)];
-        until(format!("engine {engine} is open"), PATIENCE, || async {
+        until(format!("engine {engine} is open"), TIMEOUT, || async {
             // Scripts fail during navigation.
             let is_there = self.page.task::<bool>(script, &wanted).await;
             Ok(is_there.unwrap_or(false).then_some(()))
@@ -90,7 +90,7 @@ impl Visit {
         let hash = page.hashes().await?.run;
         page.click(&by("share-open")).await?;
         let read = "return document.querySelector('[data-testid=share-link]')?.value ?? null";
-        let link = until("a link", PATIENCE, || page.script(read, &[])).await?;
+        let link = until("a link", TIMEOUT, || page.script(read, &[])).await?;
         Ok((link, hash))
     }
 }
@@ -135,7 +135,7 @@ fn with_files<const N: usize>(files: [(&str, Vec<u8>); N]) -> Hosting {
 #[tokio::test]
 #[ignore = "a second engine"]
 async fn golden_hash_is_specific_to_engine() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let (seed, hash) = Golden::parse(golden::FILE).context("the hashes")?.runs[0];
         let end = VirtualTime::new(golden::VIRTUAL_SECONDS * 1_000_000);
         let mut run = Simulation::<cluster::Server>::new(simulator::random_config(seed, end));
@@ -165,7 +165,7 @@ async fn golden_hash_is_specific_to_engine() -> Result<()> {
 #[tokio::test]
 #[ignore = "a second engine"]
 async fn link_opens_in_original_engine() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let visit = Visit::new(&bench, "both", Hosting::default()).await?;
         let page = &visit.page;
         let (link, hash) = visit.share(&format!("e{OLD}/"), OLD).await?;
@@ -188,7 +188,7 @@ async fn link_opens_in_original_engine() -> Result<()> {
 #[tokio::test]
 #[ignore = "a second engine"]
 async fn dropped_recording_opens_in_original_engine() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let visit = Visit::new(&bench, "both", Hosting::default()).await?;
         visit.open(&format!("?{SIMULATED}"), NEW).await?;
         let file = [json!("run.raftrec"), json!(RECORDING)];
@@ -203,7 +203,7 @@ async fn dropped_recording_opens_in_original_engine() -> Result<()> {
 #[tokio::test]
 #[ignore = "a second engine"]
 async fn cross_origin_embeds_resume_older_engine_runs() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let visit = Visit::new(&bench, "both", Hosting::default()).await?;
         let (page, script) = (&visit.page, visit.url("embed.js"));
         let link = visit.url(&fragment(&Recording::decode(RECORDING)?.encode_link()));
@@ -241,7 +241,7 @@ async fn cross_origin_embeds_resume_older_engine_runs() -> Result<()> {
 #[tokio::test]
 #[ignore = "a second engine"]
 async fn removed_engine_is_reported() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let visit = Visit::new(&bench, "newest", Hosting::default()).await?;
         let page = &visit.page;
         let run = fragment(&Recording::decode(RECORDING)?.encode_link());
@@ -250,7 +250,7 @@ async fn removed_engine_is_reported() -> Result<()> {
 
         visit.go(&format!("e{OLD}/{run}")).await?;
         let title = "return document.querySelector('ul') && document.querySelector('h1').innerText";
-        let title: String = until("a sentence", PATIENCE, || page.script(title, &[])).await?;
+        let title: String = until("a sentence", TIMEOUT, || page.script(title, &[])).await?;
         ensure!(title.contains(&format!("needs engine {OLD}")), "{title}");
         screens::check(page, bench.kind, "an engine that is gone").await
     })
@@ -259,13 +259,13 @@ async fn removed_engine_is_reported() -> Result<()> {
 
 #[tokio::test]
 async fn single_engine_page_reports_required_engine() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let run = fragment(&relabelled(RECORDING, 300)?.encode_link());
         let page = bench.page(&run).await?;
         says(&page, "missing", 300).await?;
         page.session.driver.goto("about:blank").await?;
 
-        let page = Page::new(page.session, &bench.address(SIMULATED));
+        let page = Page::new(page.session, &bench.page_url(SIMULATED));
         page.open().await?;
         let file = [json!("run"), json!(relabelled(RECORDING, 7)?.encode())];
         page.task::<Value>(DROP, &file).await?;
@@ -288,7 +288,7 @@ async fn delete_other_clusters(visit: &Visit) -> Result<()> {
     page.click(&by("banner-delete-yes")).await?;
     let is_gone = "return (await indexedDB.databases()).every(({ name }) => name !== a[0]) || null";
     let name = [json!(format!("rp-e{NEW}/week"))];
-    until("it is deleted", PATIENCE, || {
+    until("it is deleted", TIMEOUT, || {
         page.task::<Option<bool>>(is_gone, &name)
     })
     .await?;
@@ -299,7 +299,7 @@ async fn delete_other_clusters(visit: &Visit) -> Result<()> {
 #[tokio::test]
 #[ignore = "a second engine"]
 async fn each_engine_keeps_its_own_clusters() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let visit = Visit::new(&bench, "both", Hosting::default()).await?;
         let page = &visit.page;
         let query = format!("?hooks=1&cluster=week&stores=3{ONE_REGION}");
@@ -326,7 +326,7 @@ async fn each_engine_keeps_its_own_clusters() -> Result<()> {
         visit.go("versions.html").await?;
         let links = "const links = [...document.querySelectorAll('li p a')];
             return links.length ? links.map((link) => link.href) : null";
-        let links: Vec<String> = until("a list", PATIENCE, || page.script(links, &[])).await?;
+        let links: Vec<String> = until("a list", TIMEOUT, || page.script(links, &[])).await?;
         let saved = [(new, "default"), (old, "week")];
         let saved = saved.map(|(folder, name)| visit.url(&format!("{folder}?cluster={name}")));
         ensure!(links == saved, "{links:?}");
@@ -340,7 +340,7 @@ async fn each_engine_keeps_its_own_clusters() -> Result<()> {
 #[tokio::test]
 #[ignore = "a second engine"]
 async fn each_engine_opens_offline_from_own_cache() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let hosting = Hosting {
             always_asks: true,
             ..Hosting::default()

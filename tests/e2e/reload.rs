@@ -4,7 +4,7 @@
 use anyhow::{Context, Result, ensure};
 use protocol::Run;
 use serde_json::{Value, json};
-use tests::harness::{Database, Page, alone, beside, by, storage_name};
+use tests::harness::{Database, Page, by, run_exclusive, run_parallel, storage_name};
 use types::action::Action;
 use types::disk::Table;
 use types::frame::Life;
@@ -28,11 +28,17 @@ async fn close_and_open(page: &Page) -> Result<()> {
 
 #[tokio::test]
 async fn reopened_tab_restores_cluster() -> Result<()> {
-    alone(|bench| async move {
+    run_exclusive(|bench| async move {
         let page = bench.live_page("&latency_ms_max=30").await?;
         let leader = page.leader().await?;
         page.put("kept", "1").await?;
-        let stores: Vec<StoreId> = page.level().await?.stores.iter().map(|s| s.id).collect();
+        let stores: Vec<StoreId> = page
+            .wait_for_convergence()
+            .await?
+            .stores
+            .iter()
+            .map(|s| s.id)
+            .collect();
         let followers: Vec<StoreId> = stores
             .iter()
             .copied()
@@ -79,14 +85,14 @@ async fn reopened_tab_restores_cluster() -> Result<()> {
         ensure!(page.get("kept too").await?.as_deref() == Some("2"));
         page.act(types::action::Action::Heal).await?;
         page.start(crashed).await?;
-        page.level().await.map(drop)
+        page.wait_for_convergence().await.map(drop)
     })
     .await
 }
 
 #[tokio::test]
 async fn reset_creates_cluster_with_requested_size() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;
         page.put("old", "1").await?;
@@ -112,7 +118,7 @@ async fn reset_creates_cluster_with_requested_size() -> Result<()> {
             "an old key survived the reset"
         );
         page.put("new", "2").await?;
-        page.level().await?;
+        page.wait_for_convergence().await?;
         close_and_open(&page).await?;
         ensure!(
             page.frame().await?.stores.len() == 3,
@@ -127,7 +133,7 @@ async fn reset_creates_cluster_with_requested_size() -> Result<()> {
 
 #[tokio::test]
 async fn cluster_reaches_requested_speed() -> Result<()> {
-    alone(|bench| async move {
+    run_exclusive(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;
         for asked in [100, 4_000] {
@@ -155,12 +161,12 @@ const DELETE_DATABASE: &str = "
 
 #[tokio::test]
 async fn store_with_deleted_database_reports_it_and_does_not_vote() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.live_page("").await?;
         page.put("kept", "1").await?;
-        let lost = page.level().await?.stores[0].id;
+        let lost = page.wait_for_convergence().await?.stores[0].id;
         page.crash(lost).await?;
-        page.life(lost, &Life::Crashed).await?;
+        page.wait_for_state(lost, &Life::Crashed).await?;
         let database = Database::of(&bench.cluster("c"), lost);
         let _: Value = page
             .task(DELETE_DATABASE, &[json!(database.name())])
@@ -171,7 +177,7 @@ async fn store_with_deleted_database_reports_it_and_does_not_vote() -> Result<()
             table: Table::Meta,
             reason: "the whole database is gone".to_owned(),
         };
-        page.life(lost, &Life::Stopped(gone)).await?;
+        page.wait_for_state(lost, &Life::Stopped(gone)).await?;
         ensure!(page.get("kept").await?.as_deref() == Some("1"));
         Ok(())
     })
@@ -193,14 +199,14 @@ const EMPTY_DATABASE: &str = "
 
 #[tokio::test]
 async fn store_with_emptied_database_does_not_vote() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.live_page("").await?;
         page.put("kept", "1").await?;
-        let stores = page.level().await?.stores;
+        let stores = page.wait_for_convergence().await?.stores;
         let (emptied, deleted) = (stores[0].id, stores[1].id);
         for (store, script) in [(emptied, EMPTY_DATABASE), (deleted, DELETE_DATABASE)] {
             page.crash(store).await?;
-            page.life(store, &Life::Crashed).await?;
+            page.wait_for_state(store, &Life::Crashed).await?;
             let database = Database::of(&bench.cluster("c"), store);
             let _: Value = page.task(script, &[json!(database.name())]).await?;
         }
@@ -213,7 +219,7 @@ async fn store_with_emptied_database_does_not_vote() -> Result<()> {
                 table: Table::Meta,
                 reason: format!("the whole database is {reason}"),
             };
-            page.life(store, &Life::Stopped(stop)).await?;
+            page.wait_for_state(store, &Life::Stopped(stop)).await?;
         }
         ensure!(page.get("kept").await?.as_deref() == Some("1"));
         Ok(())
@@ -223,10 +229,10 @@ async fn store_with_emptied_database_does_not_vote() -> Result<()> {
 
 #[tokio::test]
 async fn orphaned_disks_are_wiped_only_on_confirmation() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.live_page("").await?;
         page.put("kept", "1").await?;
-        let address = bench.address("");
+        let address = bench.page_url("");
         let (site, _) = address.split_once("/?").context("no query")?;
         page.session
             .driver

@@ -3,7 +3,7 @@
 
 use anyhow::{Context, Result};
 use serde_json::{Value, json};
-use tests::harness::{Bench, Database, PATIENCE, Page, SIMULATED, Selector, StoredRow, by, until};
+use tests::harness::{Database, Fixture, Page, SIMULATED, Selector, StoredRow, TIMEOUT, by, until};
 use types::disk::{FieldValue, RowKey};
 use types::frame::{Frame, Life, StoreFrame};
 use types::id::{PeerId, RegionId, StoreId};
@@ -99,7 +99,7 @@ pub(crate) async fn held(
     // snapshot.
     until(
         format!("{store} holds {what}"),
-        3 * PATIENCE,
+        3 * TIMEOUT,
         || async move {
             let rows = rows_of(on, store).await?;
             Ok(rows.into_iter().find(fits))
@@ -110,7 +110,7 @@ pub(crate) async fn held(
 
 /// Waits until the disk of `store` has the region with this range and these peers.
 pub(crate) async fn holds_region(
-    on: (&Bench, &Page),
+    on: (&Fixture, &Page),
     store: StoreId,
     region: RegionId,
     (start, end): (&str, &str),
@@ -131,7 +131,7 @@ pub(crate) async fn holds_region(
 /// live one keeps an empty database.
 pub(crate) async fn is_bare(on: On<'_>, store: StoreId) -> Result<()> {
     let what = format!("the disk of {store} is like a new one");
-    until(what, PATIENCE, || async move {
+    until(what, TIMEOUT, || async move {
         if on.1.url.contains(SIMULATED) {
             return Ok(on.1.rows(store).await.is_err().then_some(()));
         }
@@ -142,7 +142,7 @@ pub(crate) async fn is_bare(on: On<'_>, store: StoreId) -> Result<()> {
     .await
 }
 
-pub(crate) async fn holds_key(on: (&Bench, &Page), store: StoreId, key: &str) -> Result<()> {
+pub(crate) async fn holds_key(on: (&Fixture, &Page), store: StoreId, key: &str) -> Result<()> {
     held(on, store, &format!("the data of {key:?}"), |row| {
         row.table == "data" && field(row, "key") == Some(key)
     })
@@ -186,7 +186,7 @@ pub(crate) async fn show(page: &Page, region: RegionId) -> Result<()> {
 }
 
 /// The bench, which knows the name of the cluster, and the page.
-pub(crate) type On<'a> = (&'a Bench, &'a Page);
+pub(crate) type On<'a> = (&'a Fixture, &'a Page);
 
 /// Waits for a leader of the shown region that has a running follower in the latest term. This
 /// excludes a stale leader behind a partition.

@@ -2,7 +2,7 @@
 
 use anyhow::{Result, ensure};
 use serde_json::json;
-use tests::harness::{Options, PATIENCE, Page, SIMULATED, beside, by, until};
+use tests::harness::{Options, Page, SIMULATED, TIMEOUT, by, run_parallel, until};
 use types::frame::Life;
 
 use crate::recording::downloaded;
@@ -25,17 +25,17 @@ pub(crate) async fn choose(page: &Page, text: &str) -> Result<()> {
 
 #[tokio::test]
 async fn run_round_trips_through_scenario_file() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let folder = tempfile::tempdir()?;
         let options = Options {
             downloads: Some(folder.path().to_owned()),
             ..Options::default()
         };
-        let page = Page::new(bench.browser(&options).await?, &bench.address(SIMULATED));
+        let page = Page::new(bench.browser(&options).await?, &bench.page_url(SIMULATED));
         page.open().await?;
         let first = page.leader().await?.id;
         page.crash(first).await?;
-        page.life(first, &Life::Crashed).await?;
+        page.wait_for_state(first, &Life::Crashed).await?;
         page.click(&by("share-open")).await?;
         page.click(&by("share-scenario")).await?;
         let text = std::fs::read_to_string(downloaded(folder.path()).await?)?;
@@ -71,7 +71,7 @@ async fn run_round_trips_through_scenario_file() -> Result<()> {
 
 #[tokio::test]
 async fn lesson_file_opens_in_own_cluster() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("").await?;
         let lesson = include_str!("../../www/scenarios/lessons/three-of-five.toml");
         choose(
@@ -80,7 +80,7 @@ async fn lesson_file_opens_in_own_cluster() -> Result<()> {
         )
         .await?;
         let title = "return document.querySelector('[data-testid=lesson] h2')?.textContent ?? ''";
-        until("the lesson is open", PATIENCE * 3, || async {
+        until("the lesson is open", TIMEOUT * 3, || async {
             // The page may be navigating.
             let title: String = page.script(title, &[]).await.unwrap_or_default();
             Ok(title.starts_with("Mine").then_some(()))
@@ -99,18 +99,18 @@ async fn shown(page: &Page) -> Result<(u64, u64)> {
 
 #[tokio::test]
 async fn bug_link_opens_before_violation_and_finds_more_schedules() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("&bug=snapshot_keeps_the_old_log").await?;
         page.find(&by("shown-bug")).await?;
         page.data_is(&by("past"), "moving", "false").await?;
         let (before, first) = shown(&page).await?;
         page.click(&by("transport-play")).await?;
-        until("the run goes on", PATIENCE, || async {
+        until("the run goes on", TIMEOUT, || async {
             Ok((shown(&page).await?.0 > before).then_some(()))
         })
         .await?;
         page.click(&by("bug-schedule")).await?;
-        until("another schedule is shown", PATIENCE * 3, || async {
+        until("another schedule is shown", TIMEOUT * 3, || async {
             let (_, seed) = shown(&page).await?;
             Ok((seed > first).then_some(()))
         })
@@ -125,7 +125,7 @@ async fn bug_link_opens_before_violation_and_finds_more_schedules() -> Result<()
 
 #[tokio::test]
 async fn bug_panel_seeks_to_violation_and_marks_store() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("&bug=half_commits").await?;
         page.find(&by("shown-bug")).await?;
         page.data_is(&by("past"), "moving", "false").await?;
@@ -141,7 +141,7 @@ async fn bug_panel_seeks_to_violation_and_marks_store() -> Result<()> {
 
 #[tokio::test]
 async fn unknown_bug_link_shows_error_and_cluster_runs() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("&bug=no_such_bug").await?;
         page.find(&by("finder-none")).await?;
         page.put("key", "1").await

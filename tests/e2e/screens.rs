@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use anyhow::{Context, Result, ensure};
 use protocol::SCENES;
 use serde_json::{Value, json};
-use tests::harness::{Kind, PATIENCE, Page, beside, by, until};
+use tests::harness::{Kind, Page, TIMEOUT, by, run_parallel, until};
 use types::{
     frame::{Frame, Life, StoreFrame},
     raft::Role,
@@ -111,7 +111,7 @@ async fn walk(page: &Page, mut look: impl AsyncFnMut(&str, &str) -> Result<()>) 
     ] {
         page.click(&by(tab)).await?;
         let waits = "return document.querySelector('.in-wait') === null";
-        until(format!("{tab} is shown"), PATIENCE, || async {
+        until(format!("{tab} is shown"), TIMEOUT, || async {
             Ok(page.script::<bool>(waits, &[]).await?.then_some(()))
         })
         .await?;
@@ -187,7 +187,7 @@ async fn disturbed(
     page: &Page,
     look: &mut impl AsyncFnMut(&str, &str) -> Result<()>,
 ) -> Result<()> {
-    until("a message is there to pick", PATIENCE, || async {
+    until("a message is there to pick", TIMEOUT, || async {
         let travels = |frame: &Frame| (!frame.messages.is_empty()).then_some(());
         page.frame_with("a message travels", travels).await?;
         if page.pause().await?.messages.is_empty() {
@@ -215,7 +215,7 @@ async fn disturbed(
     // Only three of the stores vote now.
     let leader = settled(page).await?.id;
     page.crash(leader).await?;
-    page.life(leader, &Life::Crashed).await?;
+    page.wait_for_state(leader, &Life::Crashed).await?;
     settled(page).await?;
     look("crash", ".stage").await
 }
@@ -290,11 +290,11 @@ const RUNS: [(&str, &str); 6] = [
 
 #[tokio::test]
 async fn axe_finds_no_issues_in_external_runs_and_embeds() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let mut faults = Vec::new();
         let first = bench.page(RUNS[0].1).await?;
         for (state, address) in RUNS {
-            let page = Page::new(first.session.clone(), &bench.address(address));
+            let page = Page::new(first.session.clone(), &bench.page_url(address));
             page.open().await?;
             let opens = match state {
                 "guesses" => Some("finder-guess"),
@@ -358,7 +358,7 @@ fn none(wrong: BTreeSet<String>) -> Result<()> {
 
 #[tokio::test]
 async fn all_states_pass_axe_and_fit_small_windows() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page(SLOW).await?;
         if bench.kind != Kind::Chromium {
             // Only verify that each state is reachable. See `check`.
@@ -389,7 +389,7 @@ async fn all_states_pass_axe_and_fit_small_windows() -> Result<()> {
 }
 
 async fn walk_fits(lang: &'static str, sizes: &'static [(u32, u32)]) -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         if bench.kind != Kind::Chromium {
             return Ok(());
         }
@@ -449,7 +449,7 @@ async fn moment_after(page: &Page, after: u64) -> Result<u64> {
     let script = "if (document.querySelector('.is-opening, .in-wait')) return 0;
         const bar = document.querySelector('[data-testid=past][data-moving=false]');
         return Number(bar?.dataset.now ?? 0);";
-    until("the moment is drawn", PATIENCE, || async {
+    until("the moment is drawn", TIMEOUT, || async {
         let now: u64 = page.script(script, &[]).await?;
         Ok((now > after).then_some(now))
     })
@@ -474,14 +474,14 @@ async fn scene_fits(
         fits(page, &format!("{scene} at {now} µs"), sizes, wrong).await?;
     }
     page.click(&by("past-live")).await?;
-    until("the scene is closed", PATIENCE, || async {
+    until("the scene is closed", TIMEOUT, || async {
         Ok((!page.shows(&by("past")).await?).then_some(()))
     })
     .await
 }
 
 async fn scenes_fit(lang: &'static str, sizes: &'static [(u32, u32)]) -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page(&format!("&lang={lang}")).await?;
         page.pause().await?;
         resize(&page, SIZES[0]).await?;
@@ -551,7 +551,7 @@ const PAINTED: &str = "const image = new Image();
 /// Chromium used to skip the shapes that were out of view when the timeline was first painted.
 #[tokio::test]
 async fn timeline_is_painted_after_switching_tabs() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("&theme=light").await?;
         page.leader().await?;
         page.frame_with("the bars are long enough", |frame| {

@@ -2,15 +2,15 @@
 
 use anyhow::{Result, ensure};
 use serde_json::Value;
-use tests::harness::{PATIENCE, beside, by, until};
+use tests::harness::{TIMEOUT, by, run_parallel, until};
 use types::{action::Action, raft::Role, scheduler::OperatorRequest};
 
 #[tokio::test]
 async fn isolated_leader_shows_no_new_region_and_no_replies() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("&scheduler=on").await?;
         page.put("a", "1").await?;
-        let frame = page.level().await?;
+        let frame = page.wait_for_convergence().await?;
         let old = page.leader().await?.id;
         let card = || by("store").with("store", &old.get().to_string());
         page.click(&card()).await?;
@@ -25,7 +25,7 @@ async fn isolated_leader_shows_no_new_region_and_no_replies() -> Result<()> {
         let (region, key) = (frame.region.id, Some("m".into()));
         let request = OperatorRequest::Split { region, key };
         page.act(Action::Operator { request }).await?;
-        until("four stores have both regions", PATIENCE, || async {
+        until("four stores have both regions", TIMEOUT, || async {
             let chips: Vec<Value> = page.data(&by("chip")).await?;
             Ok((chips.len() >= 9).then_some(()))
         })

@@ -7,7 +7,7 @@ use mutants::RULE_REGISTRIES;
 use scenario::Scenario;
 use serde::Deserialize;
 use serde_json::{Value, json};
-use tests::harness::{Bench, Options, PATIENCE, Page, beside, by, until};
+use tests::harness::{Fixture, Options, Page, TIMEOUT, by, run_parallel, until};
 
 use crate::{element::course, own_raft::says, screens};
 
@@ -67,8 +67,8 @@ async fn solve(page: &Page, element: &str, lines: &[&str]) -> Result<Solved> {
     page.task(SOLVE, &[json!(element), json!(lines)]).await
 }
 
-async fn open(bench: &Bench, page: &Page, query: &str) -> Result<()> {
-    let url = format!("{}&{query}", crate::lecturers::address(bench, 2));
+async fn open(bench: &Fixture, page: &Page, query: &str) -> Result<()> {
+    let url = format!("{}&{query}", crate::instructors::page_url(bench, 2));
     page.session.driver.goto(url).await?;
     page.find(&by("check")).await.map(drop)
 }
@@ -91,7 +91,7 @@ fn column(rows: &[Vec<String>], nth: usize) -> Vec<&str> {
 async fn exercise_is_solved_submitted_and_checked() -> Result<()> {
     const FILE: &str = include_str!("../../www/examples/week5.toml");
     const CUT: &str = "partition S1 S2 | S3 S4 S5";
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let (_outer, page) = course(&bench, "<raft-playground>", &Options::default()).await?;
         let file = bench.server.url("/examples/week5.toml");
         let element = format!("<raft-playground scenario=\"{file}\"></raft-playground>");
@@ -113,7 +113,7 @@ async fn exercise_is_solved_submitted_and_checked() -> Result<()> {
         screens::check(&page, bench.kind, "the list of submissions").await?;
         fill(&page, json!({}), json!({ "week5.toml": FILE })).await?;
         says(&page, "file-name", "week5.toml").await?;
-        let rows = check(&page, PATIENCE).await?;
+        let rows = check(&page, TIMEOUT).await?;
         let verdicts = [
             "Reached",
             "Not reached",
@@ -147,7 +147,7 @@ async fn exercise_is_solved_submitted_and_checked() -> Result<()> {
 
         page.session
             .driver
-            .goto(bench.address("&lesson=who-leads"))
+            .goto(bench.page_url("&lesson=who-leads"))
             .await?;
         page.opened().await?;
         page.click(&by("lessons-open")).await?;
@@ -183,7 +183,7 @@ const FAULTS: [&str; 19] = [
 /// The check has a host of its own, which must do what the worker of an embed does.
 #[tokio::test]
 async fn honest_links_of_all_kinds_are_runs_of_their_exercise() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let (_outer, page) = course(&bench, "<raft-playground>", &Options::default()).await?;
         let after = ["speed 1", "leads(S5)", "run 500 ms", "link"];
         let stepped = [
@@ -239,7 +239,7 @@ async fn honest_links_of_all_kinds_are_runs_of_their_exercise() -> Result<()> {
         for (embed, list) in links {
             let fields = json!({ "list": list, "embed": embed, "goal": "regions = 99" });
             fill(&page, fields, json!({})).await?;
-            let rows = check(&page, PATIENCE).await?;
+            let rows = check(&page, TIMEOUT).await?;
             ensure!(column(&rows, 1) == ["Not reached"], "{embed}: {rows:?}");
             page.click(&by("change")).await?;
         }
@@ -285,7 +285,7 @@ async fn many_different_runs_are_checked_in_the_order_of_a_dropped_list() -> Res
         .into_iter()
         .chain(list)
         .collect::<Result<_>>()?;
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = Page::new(bench.browser(&Options::default()).await?, "");
         let bookmark = bench.server.url("/handins.html?lang=zh#top");
         page.session.driver.goto(bookmark).await?;
@@ -297,7 +297,7 @@ async fn many_different_runs_are_checked_in_the_order_of_a_dropped_list() -> Res
         let files = json!({ "list.csv": list, "week5.toml": format!("{WEEK}]") });
         fill(&page, json!({}), files).await?;
         says(&page, "file-name", "week5.toml").await?;
-        let rows = check(&page, 20 * PATIENCE).await?;
+        let rows = check(&page, 20 * TIMEOUT).await?;
         let names: Vec<String> = (0..=count).map(|nth| format!("Student {nth}")).collect();
         ensure!(column(&rows, 0) == names, "{rows:?}");
         let is_missed = |cells: &Vec<String>| cells[1] == "未达到" && !cells[3].contains("相同");

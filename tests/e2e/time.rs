@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, ensure};
 use protocol::Run;
 use serde_json::json;
-use tests::harness::{Dot, PATIENCE, Page, beside, until};
+use tests::harness::{Dot, Page, TIMEOUT, run_parallel, until};
 use types::action::Action;
 use types::frame::{Frame, MessageFrame};
 use types::raft::MessageKind;
@@ -40,7 +40,7 @@ async fn pause_in_the_middle(page: &Page) -> Result<Frame> {
     let tries = Cell::new(0);
     until(
         "a pause falls into the middle of things",
-        PATIENCE,
+        TIMEOUT,
         || async {
             let wait_ms = tries.replace(tries.get() + 1) * 3 % 40;
             let () = page.task(body, &[json!(puts), json!(wait_ms)]).await?;
@@ -58,7 +58,7 @@ async fn pause_in_the_middle(page: &Page) -> Result<Frame> {
 
 #[tokio::test]
 async fn paused_stores_process_nothing() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;
         let paused = pause_in_the_middle(&page).await?;
@@ -87,7 +87,7 @@ async fn paused_stores_process_nothing() -> Result<()> {
 
 #[tokio::test]
 async fn step_delivers_exactly_one_event() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;
         let mut before = pause_in_the_middle(&page).await?;
@@ -152,7 +152,7 @@ async fn dots_are_messages(page: &Page, frame: &Frame) -> Result<()> {
 
 #[tokio::test]
 async fn paused_dots_match_in_flight_messages() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let weather = "&duplicate_permille=300&reorder_permille=200&loss_permille=50";
         let page = bench.live_page(weather).await?;
         page.leader().await?;
@@ -194,7 +194,7 @@ async fn paused_dots_match_in_flight_messages() -> Result<()> {
 
 #[tokio::test]
 async fn idle_cluster_suspends_while_page_is_hidden() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;
         page.run(Run::Speed(10_000)).await?;

@@ -3,7 +3,7 @@
 use anyhow::{Result, ensure};
 use serde::Deserialize;
 use serde_json::json;
-use tests::harness::{Bench, Database, Page, alone, beside, by};
+use tests::harness::{Database, Fixture, Page, by, run_exclusive, run_parallel};
 use types::action::Action;
 use types::id::StoreId;
 use types::scheduler::OperatorRequest;
@@ -92,7 +92,7 @@ async fn fetch(page: &Page, database: &Database, to: StoreId, values: u64) -> Re
 }
 
 /// Fills a region with `values` values, then adds a peer.
-async fn transfer(bench: &Bench, values: u64, more: &str) -> Result<Fetched> {
+async fn transfer(bench: &Fixture, values: u64, more: &str) -> Result<Fetched> {
     let page = bench
         .live_page(&format!("{MANY}{FAST_LINKS}{more}"))
         .await?;
@@ -109,7 +109,7 @@ async fn transfer(bench: &Bench, values: u64, more: &str) -> Result<Fetched> {
 
 #[tokio::test]
 async fn new_peer_receives_multi_chunk_snapshot() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let more = "&snapshot_chunk_bytes=4096";
         transfer(&bench, 32, more).await.map(drop)
     })
@@ -123,7 +123,7 @@ async fn measure_sixteen_megabyte_snapshot_transfer() -> Result<()> {
         // Only `cargo xtask figures` measures times.
         return Ok(());
     }
-    alone(|bench| async move {
+    run_exclusive(|bench| async move {
         let values = (16 << 20) / BYTES;
         let fetched = transfer(&bench, values, "").await?;
         let megabytes = (values * BYTES) as f64 / 1e6;

@@ -4,7 +4,7 @@ use std::net::{Ipv4Addr, TcpListener, TcpStream};
 use std::time::Duration;
 
 use anyhow::{Context, Result};
-use tests::harness::{Options, PATIENCE, Page, alone, root, until};
+use tests::harness::{Options, Page, TIMEOUT, root, run_exclusive, until};
 
 /// Trunk may have to link the programs first.
 const BUILD_TIMEOUT: Duration = Duration::from_secs(600);
@@ -12,7 +12,7 @@ const BUILD_TIMEOUT: Duration = Duration::from_secs(600);
 #[tokio::test]
 #[ignore = "builds the page twice"]
 async fn trunk_serve_reloads_the_page_after_a_change() -> Result<()> {
-    alone(|bench| async move {
+    run_exclusive(|bench| async move {
         let (watched, dist) = (tempfile::tempdir()?, tempfile::tempdir()?);
         let address = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?;
         let path = std::env::var_os("E2E_TRUNK_PATH").context("E2E_TRUNK_PATH is not set")?;
@@ -35,7 +35,7 @@ async fn trunk_serve_reloads_the_page_after_a_change() -> Result<()> {
             .await?;
         let is_running = "return !window.isOld && document.querySelector('.store') !== null";
         let running = async || Ok(page.script::<bool>(is_running, &[]).await?.then_some(()));
-        until("the stores are drawn", PATIENCE, running).await?;
+        until("the stores are drawn", TIMEOUT, running).await?;
         page.script::<bool>("return window.isOld = true", &[])
             .await?;
         std::fs::write(watched.path().join("view.rs"), "changed")?;

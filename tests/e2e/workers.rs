@@ -6,7 +6,8 @@ use anyhow::{Context, Result, ensure};
 use protocol::{Hook, ReplayError, ReplayJob};
 use serde_json::{Value, json};
 use tests::harness::{
-    Database, Hosting, Options, PATIENCE, Page, alone, beside, by, say, storage_name, until,
+    Database, Hosting, Options, Page, TIMEOUT, by, run_exclusive, run_parallel, say, storage_name,
+    until,
 };
 use types::frame::{Life, OperationState};
 use types::id::StoreId;
@@ -55,7 +56,7 @@ const FIRST_READ: &str = r"
 ";
 
 async fn late(page: &Page, store: StoreId) -> Result<()> {
-    page.life(store, &Life::Late).await.map(drop)
+    page.wait_for_state(store, &Life::Late).await.map(drop)
 }
 
 /// Waits until the worker of a crashed store has ended. In Firefox, ending a nested worker blocks
@@ -63,7 +64,7 @@ async fn late(page: &Page, store: StoreId) -> Result<()> {
 async fn ended(page: &Page, cluster: &str, store: StoreId) -> Result<()> {
     let lock = format!("{}/{}", storage_name(cluster), store.get());
     let held = "return (await navigator.locks.query()).held.some((lock) => lock.name === a[0])";
-    until(format!("nobody holds {lock}"), PATIENCE, || async {
+    until(format!("nobody holds {lock}"), TIMEOUT, || async {
         let held: bool = page.task(held, &[json!(lock)]).await?;
         Ok((!held).then_some(()))
     })
@@ -77,7 +78,7 @@ async fn ended(page: &Page, cluster: &str, store: StoreId) -> Result<()> {
 
 #[tokio::test]
 async fn hung_leader_does_not_block_cluster_or_page() -> Result<()> {
-    alone(|bench| async move {
+    run_exclusive(|bench| async move {
         let page = bench.live_page("&election_ticks=5").await?;
         let old = page.leader().await?;
         page.put("before", "1").await?;
@@ -121,12 +122,12 @@ async fn hung_leader_does_not_block_cluster_or_page() -> Result<()> {
             longest < RESPONSIVE_MS,
             "the page was blocked for {longest:.0} ms"
         );
-        page.life(store, &Life::Up).await?;
+        page.wait_for_state(store, &Life::Up).await?;
         // The list of events shows the reason for the election.
         page.click(&by("dock-events")).await?;
         let reason = by("late").with("store", &store.get().to_string());
         page.find(&reason).await?;
-        page.level().await?;
+        page.wait_for_convergence().await?;
         ensure!(page.get("meanwhile").await?.as_deref() == Some("2"));
         Ok(())
     })
@@ -135,7 +136,7 @@ async fn hung_leader_does_not_block_cluster_or_page() -> Result<()> {
 
 #[tokio::test]
 async fn killed_worker_cannot_write_after_successor_reads() -> Result<()> {
-    alone(|bench| async move {
+    run_exclusive(|bench| async move {
         let page = bench.live_page("").await?;
         let store = page.leader().await?.id;
         let cluster = bench.cluster("c");
@@ -169,7 +170,7 @@ async fn killed_worker_cannot_write_after_successor_reads() -> Result<()> {
             begun.elapsed().as_secs_f32(),
             if first { "was there" } else { "was not there" }
         ));
-        page.life(store, &Life::Up).await?;
+        page.wait_for_state(store, &Life::Up).await?;
         // This test needs a fixed duration: if the old worker still ran, it would have written by
         // now.
         let over = Duration::from_millis(u64::from(SHORT_LOOP_MS) + 1_000);
@@ -179,7 +180,7 @@ async fn killed_worker_cannot_write_after_successor_reads() -> Result<()> {
             first == at_last,
             "a dead store's write came after its successor's first read"
         );
-        page.level().await?;
+        page.wait_for_convergence().await?;
         Ok(())
     })
     .await
@@ -187,7 +188,7 @@ async fn killed_worker_cannot_write_after_successor_reads() -> Result<()> {
 
 #[tokio::test]
 async fn cluster_progresses_while_main_thread_is_blocked() -> Result<()> {
-    alone(|bench| async move {
+    run_exclusive(|bench| async move {
         // Short election timeouts, so that even three elections fit into the time.
         let page = bench
             .live_page("&election_ticks=5&heartbeat_ticks=1")
@@ -196,7 +197,7 @@ async fn cluster_progresses_while_main_thread_is_blocked() -> Result<()> {
         page.put("before", "1").await?;
         page.pause().await?;
         page.crash(old.id).await?;
-        page.life(old.id, &Life::Crashed).await?;
+        page.wait_for_state(old.id, &Life::Crashed).await?;
         ended(&page, &bench.cluster("c"), old.id).await?;
         let put = json!({ "Put": { "key": b"meanwhile".to_vec(), "value": b"2".to_vec() } });
         let submit = json!({ "Submit": { "command": put, "via": null } });
@@ -257,7 +258,7 @@ const SEND_GARBAGE: &str = "
 
 #[tokio::test]
 async fn workers_report_undecodable_requests() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let session = bench.browser(&Options::default()).await?;
         let page = Page::new(session, "");
         let url = bench.server.url("/offline.js");
@@ -265,7 +266,7 @@ async fn workers_report_undecodable_requests() -> Result<()> {
         let roles = [
             "store", "replay", "finder", "reader", "lesson", "runner", "trace",
         ];
-        let arguments = [json!(roles), json!(PATIENCE.as_millis() / 2)];
+        let arguments = [json!(roles), json!(TIMEOUT.as_millis() / 2)];
         let errors: Vec<String> = page.task(SEND_GARBAGE, &arguments).await?;
         let is_reported = |error: &String| error.contains("invalid request");
         ensure!(errors.iter().all(is_reported), "{roles:?}: {errors:?}");
@@ -276,7 +277,7 @@ async fn workers_report_undecodable_requests() -> Result<()> {
 
 #[tokio::test]
 async fn replay_job_fails_when_its_worker_cannot_load() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         bench.server.change(Hosting {
             pages: [("/replay-worker_bg.wasm".to_owned(), b"no module".to_vec())].into(),
             ..Hosting::default()

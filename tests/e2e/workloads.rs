@@ -1,7 +1,7 @@
 //! Tests of automatic read and write workloads.
 
 use anyhow::{Result, ensure};
-use tests::harness::{Page, beside, by};
+use tests::harness::{Page, by, run_parallel};
 use types::frame::Frame;
 
 async fn open_form(page: &Page) -> Result<()> {
@@ -32,10 +32,12 @@ async fn runs_through_an_election(page: &Page) -> Result<()> {
 
 #[tokio::test]
 async fn workload_survives_election_with_simulated_stores() -> Result<()> {
-    beside(|bench| async move { runs_through_an_election(&bench.page("").await?).await }).await
+    run_parallel(|bench| async move { runs_through_an_election(&bench.page("").await?).await })
+        .await
 }
 
 #[tokio::test]
 async fn workload_survives_election_with_real_disks() -> Result<()> {
-    beside(|bench| async move { runs_through_an_election(&bench.live_page("").await?).await }).await
+    run_parallel(|bench| async move { runs_through_an_election(&bench.live_page("").await?).await })
+        .await
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use anyhow::{Result, ensure};
 use serde_json::{Value, json};
-use tests::harness::{PATIENCE, Page, until};
+use tests::harness::{Page, TIMEOUT, until};
 use types::store::{Command, CommandResult};
 
 /// Number of concurrent writes.
@@ -83,7 +83,7 @@ impl<'p> Writer<'p> {
         let before = self.acknowledged().await?;
         until(
             format!("{more} more writes are acknowledged"),
-            PATIENCE,
+            TIMEOUT,
             || async { Ok((self.acknowledged().await? >= before + more).then_some(())) },
         )
         .await
@@ -95,7 +95,7 @@ impl<'p> Writer<'p> {
             .page
             .script("window.e2eWriter.stop = true", &[])
             .await?;
-        until("the client's last writes are settled", PATIENCE, || async {
+        until("the client's last writes are settled", TIMEOUT, || async {
             let count: u32 = self
                 .page
                 .script("return window.e2eWriter.count", &[])

@@ -7,7 +7,9 @@ use std::time::Duration;
 use anyhow::{Context, Result, bail, ensure};
 use protocol::Run;
 use serde_json::json;
-use tests::harness::{Kind, ONE_REGION, Options, PATIENCE, Page, alone, by, say, target, until};
+use tests::harness::{
+    Kind, ONE_REGION, Options, Page, TIMEOUT, by, run_exclusive, say, target, until,
+};
 use types::action::Action;
 use types::frame::{Frame, Life, StoreFrame};
 use types::id::StoreId;
@@ -21,7 +23,7 @@ const THEMES: [&str; 2] = ["light", "dark"];
 /// How long to wait for a message in flight before the client sends more commands.
 const MOMENT: Duration = Duration::from_secs(1);
 
-fn folder() -> Result<PathBuf> {
+fn output_dir() -> Result<PathBuf> {
     match std::env::var_os("E2E_SHOTS") {
         Some(folder) => Ok(PathBuf::from(folder)),
         None => target("shots"),
@@ -54,7 +56,7 @@ impl Scene {
         let drawn = "await document.fonts.ready;
             await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));";
         let _: serde_json::Value = self.page.task(drawn, &[]).await?;
-        let file = folder()?.join(format!("{name}-{}.png", self.suffix));
+        let file = output_dir()?.join(format!("{name}-{}.png", self.suffix));
         std::fs::write(&file, self.page.session.screenshot().await?)?;
         say(&format!("{}", file.display()));
         Ok(())
@@ -75,7 +77,7 @@ async fn with_history(page: &Page) -> Result<()> {
         page.put(key, value).await?;
     }
     page.get("pear").await?;
-    page.level().await?;
+    page.wait_for_convergence().await?;
     let select = by("store").with("store", &leader.id.get().to_string());
     if page.script::<bool>("return innerWidth >= 720", &[]).await? {
         page.click(&select).await?;
@@ -111,12 +113,12 @@ async fn all_scenes(scene: &Scene) -> Result<()> {
     page.play().await?;
     let old = page.leader().await?;
     page.crash(old.id).await?;
-    page.life(old.id, &Life::Crashed).await?;
+    page.wait_for_state(old.id, &Life::Crashed).await?;
     page.leader().await?;
     page.put("after", "a crash").await?;
     scene.shoot("crashed").await?;
     page.start(old.id).await?;
-    page.level().await?;
+    page.wait_for_convergence().await?;
     let leader = page.leader().await?.id;
     let stores: Vec<_> = page
         .frame()
@@ -151,7 +153,7 @@ async fn all_scenes(scene: &Scene) -> Result<()> {
 
 /// Waits until a pre-vote request is in flight, and pauses there.
 async fn pause_at_a_pre_vote(page: &Page) -> Result<()> {
-    until("a pre-vote is on its way", PATIENCE, || async {
+    until("a pre-vote is on its way", TIMEOUT, || async {
         let travels = |frame: &Frame| {
             let mut kinds = frame.messages.iter().map(|message| message.kind);
             kinds.any(|kind| kind == MessageKind::PreVote)
@@ -173,7 +175,7 @@ async fn etcd_scenes(scene: &Scene) -> Result<()> {
     page.open().await?;
     let leader = page.leader().await?.id;
     page.put("apple", "red").await?;
-    page.level().await?;
+    page.wait_for_convergence().await?;
     page.click(&by("cluster-menu")).await?;
     page.click(&by("menu-new-cluster")).await?;
     page.find(&by("presets")).await?;
@@ -203,7 +205,7 @@ async fn etcd_scenes(scene: &Scene) -> Result<()> {
 
 #[tokio::test]
 async fn capture_etcd_preset() -> Result<()> {
-    alone(|bench| async move {
+    run_exclusive(|bench| async move {
         ensure!(
             bench.kind == Kind::Chromium,
             "photographs are taken in Chromium"
@@ -232,7 +234,7 @@ async fn capture_etcd_preset() -> Result<()> {
 
 #[tokio::test]
 async fn capture_all_scenes() -> Result<()> {
-    alone(|bench| async move {
+    run_exclusive(|bench| async move {
         ensure!(
             bench.kind == Kind::Chromium,
             "photographs are taken in Chromium"
@@ -353,7 +355,7 @@ async fn inspector_scenes(scene: &Scene) -> Result<()> {
     for tab in ["store", "raft", "log", "storage", "data"] {
         page.click(&by(&format!("tab-{tab}"))).await?;
         let asked = "return document.querySelector('.in-wait') === null";
-        until(format!("{tab} is shown"), PATIENCE, || async {
+        until(format!("{tab} is shown"), TIMEOUT, || async {
             Ok(page.script::<bool>(asked, &[]).await?.then_some(()))
         })
         .await?;
@@ -395,7 +397,7 @@ async fn partition_scenes(scene: &Scene) -> Result<()> {
 
 #[tokio::test]
 async fn capture_embed() -> Result<()> {
-    alone(|bench| async move {
+    run_exclusive(|bench| async move {
         ensure!(
             bench.kind == Kind::Chromium,
             "photographs are taken in Chromium"
@@ -416,11 +418,11 @@ async fn capture_embed() -> Result<()> {
                 busy(page).await?;
                 scene.shoot("embed").await?;
                 page.crash(leader).await?;
-                page.life(leader, &Life::Crashed).await?;
+                page.wait_for_state(leader, &Life::Crashed).await?;
                 page.leader().await?;
                 scene.shoot("embed-crashed").await?;
                 page.start(leader).await?;
-                page.level().await?;
+                page.wait_for_convergence().await?;
             }
         }
         Ok(())
@@ -430,7 +432,7 @@ async fn capture_embed() -> Result<()> {
 
 #[tokio::test]
 async fn capture_multiple_regions() -> Result<()> {
-    alone(|bench| async move {
+    run_exclusive(|bench| async move {
         ensure!(
             bench.kind == Kind::Chromium,
             "photographs are taken in Chromium"

@@ -13,7 +13,7 @@ use wasm_bindgen::JsValue;
 use wasm_bindgen_test::wasm_bindgen_test;
 use worker::{
     disk::{Database, Disk, DiskError, Durability, Existing, HOOK_KEY, key_to_js},
-    locks::{self, How},
+    locks::{self, LockMode},
 };
 
 fn data_key(key: &[u8]) -> RowKey {
@@ -481,14 +481,14 @@ async fn wiped_disk_is_empty_and_writable() {
 #[wasm_bindgen_test]
 async fn lock_is_exclusive_and_released_on_drop() {
     let name = "rp/test/lock";
-    let first = locks::hold(name, How::Wait, || {}).await;
+    let first = locks::hold(name, LockMode::Wait, || {}).await;
     let first = first.expect("there are locks").expect("it is free");
-    let second = locks::hold(name, How::IfFree, || {}).await;
+    let second = locks::hold(name, LockMode::IfFree, || {}).await;
     assert!(second.expect("there are locks").is_none(), "held twice");
-    let third = locks::hold(name, How::WaitFor(50), || {}).await;
+    let third = locks::hold(name, LockMode::WaitFor(50), || {}).await;
     assert!(third.expect("there are locks").is_none(), "held twice");
     drop(first);
-    let fourth = locks::hold(name, How::Wait, || {}).await;
+    let fourth = locks::hold(name, LockMode::Wait, || {}).await;
     assert!(
         fourth.expect("there are locks").is_some(),
         "never free again"
@@ -500,14 +500,14 @@ async fn stolen_lock_notifies_holder() {
     let name = "rp/test/theft";
     let stolen = std::rc::Rc::new(std::cell::Cell::new(false));
     let told = std::rc::Rc::clone(&stolen);
-    let first = locks::hold(name, How::Wait, move || told.set(true)).await;
+    let first = locks::hold(name, LockMode::Wait, move || told.set(true)).await;
     let first = first.expect("there are locks").expect("it is free");
-    let thief = locks::hold(name, How::Steal, || {}).await;
+    let thief = locks::hold(name, LockMode::Steal, || {}).await;
     let thief = thief.expect("there are locks").expect("not stolen");
     gloo_timers::future::TimeoutFuture::new(20).await;
     assert!(stolen.get(), "nobody was told");
     drop(first);
-    let free = locks::hold(name, How::IfFree, || {}).await;
+    let free = locks::hold(name, LockMode::IfFree, || {}).await;
     assert!(
         free.expect("there are locks").is_none(),
         "dropped the thief's lock"

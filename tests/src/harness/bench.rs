@@ -12,7 +12,7 @@ use tokio::sync::{RwLock, Semaphore};
 
 use super::browser::{Kind, Options, Session};
 use super::page::Page;
-use super::pool::{self, Waiting, lasting};
+use super::pool::{self, Waiting, in_shared_runtime};
 use super::server::{Hosting, Server};
 use super::target;
 
@@ -23,7 +23,7 @@ pub const SIMULATED: &str = "&disks=simulated";
 
 /// Limits the number of concurrent tests on a two-core machine. Running more is slower, because
 /// every open page keeps rendering while it waits.
-static PLACES: Semaphore = Semaphore::const_new(2);
+static SLOTS: Semaphore = Semaphore::const_new(2);
 /// Most tests take a read lock. Tests that need the whole machine take the write lock.
 static MACHINE: RwLock<()> = RwLock::const_new(());
 /// Time for all tests to start and queue up.
@@ -31,7 +31,7 @@ const ALL_WAIT: Duration = Duration::from_secs(1);
 
 /// The per-test fixture.
 #[derive(Debug)]
-pub struct Bench {
+pub struct Fixture {
     /// The browser under test.
     pub kind: Kind,
     /// The test's name, which is also part of its cluster's name.
@@ -48,9 +48,9 @@ pub struct Bench {
 /// # Errors
 ///
 /// Returns the test's error, after saving screenshots and logs to `target/e2e/`.
-pub async fn beside<F, Fut>(body: F) -> Result<()>
+pub async fn run_parallel<F, Fut>(body: F) -> Result<()>
 where
-    F: FnOnce(Arc<Bench>) -> Fut,
+    F: FnOnce(Arc<Fixture>) -> Fut,
     Fut: Future<Output = Result<()>>,
 {
     run(
@@ -64,10 +64,10 @@ where
 ///
 /// # Errors
 ///
-/// See [`beside`].
-pub async fn alone<F, Fut>(body: F) -> Result<()>
+/// See [`run_parallel`].
+pub async fn run_exclusive<F, Fut>(body: F) -> Result<()>
 where
-    F: FnOnce(Arc<Bench>) -> Fut,
+    F: FnOnce(Arc<Fixture>) -> Fut,
     Fut: Future<Output = Result<()>>,
 {
     run(
@@ -78,7 +78,7 @@ where
 }
 
 /// A type-erased test body, so that the surrounding code is compiled only once.
-type Body<'a> = Box<dyn FnOnce(Arc<Bench>) -> LocalBoxFuture<'a, Result<()>> + 'a>;
+type Body<'a> = Box<dyn FnOnce(Arc<Fixture>) -> LocalBoxFuture<'a, Result<()>> + 'a>;
 
 async fn run(alone: bool, body: Body<'_>) -> Result<()> {
     let waiting = Waiting::new();
@@ -90,9 +90,9 @@ async fn run(alone: bool, body: Body<'_>) -> Result<()> {
     } else {
         (Some(MACHINE.read().await), None)
     };
-    let _place = PLACES.acquire().await.context("the suite is over")?;
+    let _place = SLOTS.acquire().await.context("the suite is over")?;
     drop(waiting);
-    lasting(carry_out(alone, body)).await
+    in_shared_runtime(carry_out(alone, body)).await
 }
 
 /// Returns the full name of the running test.
@@ -105,13 +105,13 @@ async fn carry_out(alone: bool, body: Body<'_>) -> Result<()> {
         pool::end_all(|session| session.is_calm).await;
     }
     let started = Instant::now();
-    let bench = Arc::new(Bench::new(alone).await?);
+    let bench = Arc::new(Fixture::new(alone).await?);
     let outcome = AssertUnwindSafe(body(Arc::clone(&bench)))
         .catch_unwind()
         .await;
     let outcome = outcome.unwrap_or_else(|panic| Err(anyhow!("{}", panic_message(&*panic))));
-    bench.clear_away(outcome.is_err()).await;
-    pool::end_unless_wanted().await;
+    bench.tear_down(outcome.is_err()).await;
+    pool::shut_down_if_unused().await;
     let seconds = started.elapsed().as_secs_f32();
     say(&format!(
         "{} in {}: {seconds:.1} s",
@@ -136,7 +136,7 @@ fn panic_message(panic: &(dyn std::any::Any + Send)) -> String {
         .unwrap_or_else(|| "the test panicked".to_owned())
 }
 
-impl Bench {
+impl Fixture {
     async fn new(is_alone: bool) -> Result<Self> {
         let path = test_path();
         let name = path.rsplit("::").next().unwrap_or(&path).to_owned();
@@ -148,12 +148,12 @@ impl Bench {
             is_alone,
             sessions: Mutex::new(Vec::new()),
         };
-        bench.forget()?;
+        bench.remove_artifacts()?;
         Ok(bench)
     }
 
     /// Removes the artifacts of this test's previous run.
-    fn forget(&self) -> Result<()> {
+    fn remove_artifacts(&self) -> Result<()> {
         let stem = self.file_stem();
         for entry in std::fs::read_dir(target("e2e")?)? {
             let entry = entry?;
@@ -242,15 +242,15 @@ impl Bench {
         self.live_page(&format!("{SIMULATED}{more}")).await
     }
 
-    /// Like [`Bench::page`], but each store has its own worker and database, as in production. Use
-    /// this to test disks, workers, reloads and timing.
+    /// Like [`Fixture::page`], but each store has its own worker and database, as in production.
+    /// Use this to test disks, workers, reloads and timing.
     ///
     /// # Errors
     ///
     /// Fails if the page does not open.
     pub async fn live_page(&self, more: &str) -> Result<Page> {
         let session = self.browser(&Options::default()).await?;
-        let page = Page::new(session, &self.address(more));
+        let page = Page::new(session, &self.page_url(more));
         page.open().await?;
         Ok(page)
     }
@@ -258,7 +258,7 @@ impl Bench {
     /// Returns the page URL for the test's cluster. The cluster has a single region replicated on
     /// every store, unless the query parameters in `more` override that.
     #[must_use]
-    pub fn address(&self, more: &str) -> String {
+    pub fn page_url(&self, more: &str) -> String {
         self.server.url(&format!(
             "/?hooks=1&cluster={}{ONE_REGION}{more}",
             self.cluster("c")
@@ -275,7 +275,7 @@ impl Bench {
         self.sessions.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    async fn clear_away(&self, failed: bool) {
+    async fn tear_down(&self, failed: bool) {
         let sessions: Vec<Arc<Session>> = self.sessions().drain(..).collect();
         for (number, session) in sessions.iter().enumerate() {
             if failed && let Err(error) = self.keep(session, number).await {
@@ -283,7 +283,7 @@ impl Bench {
                     "nothing could be kept of browser {number}: {error:#}"
                 ));
             }
-            if failed || !session.is_shared || pool::give_back(session).await.is_err() {
+            if failed || !session.is_shared || pool::release(session).await.is_err() {
                 session.end().await;
             }
         }

@@ -267,7 +267,7 @@ impl Session {
     /// # Errors
     ///
     /// Fails if the browser was killed or does not respond.
-    pub(crate) async fn renew(&self) -> Result<()> {
+    pub(crate) async fn reset(&self) -> Result<()> {
         ensure!(!self.is_gone(), "the browser was killed");
         let mut windows = self.driver.windows().await?;
         let kept = windows.pop().context("the browser has no tab")?;

@@ -14,13 +14,13 @@ mod server;
 mod user;
 mod wait;
 
-pub use bench::{Bench, ONE_REGION, SIMULATED, alone, beside, say};
+pub use bench::{Fixture, ONE_REGION, SIMULATED, run_exclusive, run_parallel, say};
 pub use browser::{Kind, Options, Profile, Session};
 pub use database::{Database, StoredRow, storage_name};
 pub use page::Page;
 pub use server::{Hosting, REPORTS, Request, SUB_PATH, Server};
 pub use user::{Dot, Selector, by};
-pub use wait::{PATIENCE, until};
+pub use wait::{TIMEOUT, until};
 
 use std::path::PathBuf;
 

@@ -18,7 +18,7 @@ use types::store::{Command, CommandResult};
 use types::view::{RowsView, StoreView};
 
 use super::browser::{Session, read};
-use super::wait::{PATIENCE, until};
+use super::wait::{TIMEOUT, until};
 
 /// A browser window that shows the page with `?hooks=1`.
 #[derive(Debug, Clone)]
@@ -56,7 +56,7 @@ impl Page {
     /// Fails on timeout.
     pub async fn opened(&self) -> Result<()> {
         self.phase("open").await?;
-        let drawn = until("the first frame is there", PATIENCE, || async {
+        let drawn = until("the first frame is there", TIMEOUT, || async {
             Ok(self.try_frame().await?.map(drop))
         });
         drawn.await
@@ -70,7 +70,7 @@ impl Page {
     pub async fn phase(&self, wanted: &str) -> Result<()> {
         let what = format!("the page is in phase {wanted}");
         let script = "return document.documentElement.dataset.phase ?? ''";
-        until(what, PATIENCE, || async {
+        until(what, TIMEOUT, || async {
             let phase: String = self.script(script, &[]).await?;
             Ok((phase == wanted).then_some(()))
         })
@@ -125,7 +125,7 @@ impl Page {
         serde_json::from_str(&answer).with_context(|| format!("{door}({text}) answered {answer}"))
     }
 
-    async fn tell<Q: Serialize>(&self, door: &str, word: &Q) -> Result<()> {
+    async fn send_to_hook<Q: Serialize>(&self, door: &str, word: &Q) -> Result<()> {
         let text = serde_json::to_string(word).context("a word without JSON")?;
         let body = "await window.playground[a[0]](a[1]);";
         let _: Value = self.task(body, &[json!(door), json!(text)]).await?;
@@ -191,7 +191,7 @@ impl Page {
     ///
     /// Fails on timeout.
     pub async fn settled(&self, id: OperationId) -> Result<OperationFrame> {
-        until(format!("{id} is settled"), PATIENCE, || async {
+        until(format!("{id} is settled"), TIMEOUT, || async {
             let frame = self.frame().await?;
             let found = frame
                 .operations
@@ -266,7 +266,7 @@ impl Page {
     ///
     /// Fails if the page rejects the command.
     pub async fn run(&self, run: Run) -> Result<()> {
-        self.tell("run", &run).await
+        self.send_to_hook("run", &run).await
     }
 
     /// Pauses virtual time and waits for a frame that confirms it. Returns that frame.
@@ -299,7 +299,7 @@ impl Page {
     ///
     /// Fails if the page rejects the hook.
     pub async fn hook(&self, hook: Hook) -> Result<()> {
-        self.tell("hook", &hook).await
+        self.send_to_hook("hook", &hook).await
     }
 
     async fn query(&self, query: Query) -> Result<Answer> {
@@ -349,7 +349,7 @@ impl Page {
     ///
     /// Fails if the page rejects the request.
     pub async fn end_replay(&self) -> Result<()> {
-        self.tell("endReplay", &()).await
+        self.send_to_hook("endReplay", &()).await
     }
 
     /// Returns the state hashes of the conductor and all running stores.
@@ -436,7 +436,7 @@ impl Page {
     ///
     /// Fails on timeout.
     pub async fn frame_with<T>(&self, what: &str, find: impl Fn(&Frame) -> Option<T>) -> Result<T> {
-        self.frame_within(what, PATIENCE, find).await
+        self.frame_within(what, TIMEOUT, find).await
     }
 
     /// Like [`Page::frame_with`], with a custom timeout.
@@ -472,7 +472,7 @@ impl Page {
     /// # Errors
     ///
     /// Fails on timeout.
-    pub async fn life(&self, store: StoreId, wanted: &Life) -> Result<StoreFrame> {
+    pub async fn wait_for_state(&self, store: StoreId, wanted: &Life) -> Result<StoreFrame> {
         let what = format!("{store} is {wanted:?}");
         self.frame_with(&what, |frame| {
             let found = frame
@@ -489,7 +489,7 @@ impl Page {
     /// # Errors
     ///
     /// Fails on timeout.
-    pub async fn level(&self) -> Result<Frame> {
+    pub async fn wait_for_convergence(&self) -> Result<Frame> {
         self.frame_with("all stores have flushed the same log", |frame| {
             let leader = followed_leader(frame)?;
             let level = |store: &StoreFrame| {

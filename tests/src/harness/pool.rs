@@ -39,7 +39,7 @@ impl Drop for Waiting {
 }
 
 /// Polls `future` in the shared runtime's context, so its connections and timers outlive the test.
-pub(crate) async fn lasting<F: Future>(future: F) -> F::Output {
+pub(crate) async fn in_shared_runtime<F: Future>(future: F) -> F::Output {
     let mut future = pin!(future);
     poll_fn(|context| {
         let _entered = RUNTIME.enter();
@@ -56,14 +56,14 @@ pub(crate) fn take(is_calm: bool) -> Option<Arc<Session>> {
 }
 
 /// Resets a browser and returns it to the pool. The last test shuts down all pooled browsers.
-pub(crate) async fn give_back(session: &Arc<Session>) -> Result<()> {
-    session.renew().await?;
+pub(crate) async fn release(session: &Arc<Session>) -> Result<()> {
+    session.reset().await?;
     idle().push(Arc::clone(session));
     Ok(())
 }
 
 /// Shuts down all idle browsers if no tests are waiting.
-pub(crate) async fn end_unless_wanted() {
+pub(crate) async fn shut_down_if_unused() {
     if WAITING.load(Ordering::SeqCst) == 0 {
         end_all(|_| true).await;
     }

@@ -11,7 +11,7 @@ use serde_json::json;
 use thirtyfour::{By, Key, WebElement};
 
 use super::page::Page;
-use super::wait::{PATIENCE, until};
+use super::wait::{TIMEOUT, until};
 
 /// A CSS selector.
 #[derive(Debug, Clone)]
@@ -33,7 +33,7 @@ impl Selector {
 
     /// Selects the descendants that have this data attribute.
     #[must_use]
-    pub fn kids(mut self, attribute: &str) -> Self {
+    pub fn descendants(mut self, attribute: &str) -> Self {
         self.0.push_str(&format!(" [data-{attribute}]"));
         self
     }
@@ -77,7 +77,7 @@ impl Page {
     ///
     /// Fails on timeout.
     pub async fn find(&self, selector: &Selector) -> Result<WebElement> {
-        self.find_within(selector, PATIENCE).await
+        self.find_within(selector, TIMEOUT).await
     }
 
     /// Like [`Page::find`], with a custom timeout.
@@ -102,8 +102,8 @@ impl Page {
     /// Fails if the element does not become clickable in time.
     pub async fn click(&self, selector: &Selector) -> Result<()> {
         let refusal = RefCell::new(String::from("not there"));
-        let clicked = until(format!("{selector} can be clicked"), PATIENCE, || async {
-            let Some((element, _)) = self.open_fold(selector).await? else {
+        let clicked = until(format!("{selector} can be clicked"), TIMEOUT, || async {
+            let Some((element, _)) = self.expand_details(selector).await? else {
                 return Ok(None);
             };
             // The driver does not scroll to an element hidden under a bar at the edge of a panel.
@@ -138,7 +138,7 @@ impl Page {
             return String(before) === String(middle()) ? before : null;";
         let what = format!("{selector} stands still");
         let selector = [json!(selector.0)];
-        let [x, y]: [i64; 2] = until(what, PATIENCE, || self.task(place, &selector)).await?;
+        let [x, y]: [i64; 2] = until(what, TIMEOUT, || self.task(place, &selector)).await?;
         let chain = self.session.pointer();
         chain.move_to(x, y).click().perform().await?;
         Ok(())
@@ -149,9 +149,9 @@ impl Page {
     /// # Errors
     ///
     /// Fails on timeout.
-    pub async fn unfold(&self, selector: &Selector) -> Result<()> {
-        until(format!("{selector} is unfolded"), PATIENCE, || async {
-            let found = self.open_fold(selector).await?;
+    pub async fn expand(&self, selector: &Selector) -> Result<()> {
+        until(format!("{selector} is unfolded"), TIMEOUT, || async {
+            let found = self.expand_details(selector).await?;
             let was_closed = found.is_some_and(|(_, was_closed)| was_closed);
             Ok((!was_closed).then_some(()))
         })
@@ -160,7 +160,7 @@ impl Page {
 
     /// Expands a collapsed `<details>` ancestor of an element. Returns the element and whether
     /// there was such an ancestor, or `None` if the element does not exist.
-    async fn open_fold(&self, selector: &Selector) -> Result<Option<(WebElement, bool)>> {
+    async fn expand_details(&self, selector: &Selector) -> Result<Option<(WebElement, bool)>> {
         let script = "const found = document.querySelector(arguments[0]);
             const fold = 'ancestor::details[not(@open)]/summary';
             const first = XPathResult.FIRST_ORDERED_NODE_TYPE;
@@ -187,7 +187,7 @@ impl Page {
         let driver = &self.session.driver;
         let open = until(
             format!("the menu of {selector} is open"),
-            PATIENCE,
+            TIMEOUT,
             || async {
                 let element = self.find(selector).await?;
                 let chain = self.session.pointer().move_to_element_center(&element);
@@ -206,7 +206,7 @@ impl Page {
     /// Fails if the input does not exist.
     pub async fn fill(&self, selector: &Selector, text: &str) -> Result<()> {
         let input = self.find(selector).await?;
-        self.unfold(selector).await?;
+        self.expand(selector).await?;
         // Use the keyboard, because Firefox's WebDriver `clear` does not notify the page.
         input.send_keys(Key::Control + "a").await?;
         input.send_keys(Key::Delete + text).await?;
@@ -233,7 +233,7 @@ impl Page {
         let seen = RefCell::new(None);
         let script = "return document.querySelector(arguments[0])?.dataset[arguments[1]] ?? null";
         let what = format!("{name} of {selector} is {wanted:?}");
-        let found = until(what, PATIENCE, || async {
+        let found = until(what, TIMEOUT, || async {
             let value: Option<String> = self
                 .script(script, &[json!(selector.0), json!(name)])
                 .await?;
@@ -271,7 +271,7 @@ impl Page {
     ///
     /// Fails if the element does not appear or its text stays empty.
     pub async fn text(&self, selector: &Selector) -> Result<String> {
-        until(format!("{selector} shows a text"), PATIENCE, || async {
+        until(format!("{selector} shows a text"), TIMEOUT, || async {
             let text = self.find(selector).await?.text().await?;
             Ok((!text.trim().is_empty()).then_some(text))
         })

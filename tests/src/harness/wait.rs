@@ -8,11 +8,12 @@ use anyhow::{Context, Result, bail};
 
 /// Default timeout for operations that normally take a second or two. It is generous because two
 /// browsers share two cores.
-pub const PATIENCE: Duration = Duration::from_secs(20);
+pub const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Initial and maximum poll intervals. The initial one is short because most conditions hold
 /// quickly.
-const PAUSES: (Duration, Duration) = (Duration::from_millis(10), Duration::from_millis(100));
+const POLL_INTERVALS: (Duration, Duration) =
+    (Duration::from_millis(10), Duration::from_millis(100));
 
 /// Calls `probe` until it returns a value.
 ///
@@ -25,7 +26,7 @@ where
     Fut: Future<Output = Result<Option<T>>>,
 {
     let started = Instant::now();
-    let (mut pause, longest) = PAUSES;
+    let (mut pause, longest) = POLL_INTERVALS;
     loop {
         let found = probe()
             .await

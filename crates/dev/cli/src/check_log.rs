@@ -26,18 +26,18 @@ pub(crate) struct CheckLog {
 }
 
 /// Exit codes.
-const SOUND: u8 = 0;
-const BROKEN: u8 = 1;
+const EXIT_CLEAN: u8 = 0;
+const EXIT_VIOLATION: u8 = 1;
 const NO_VERDICT: u8 = 2;
 
 /// Size of the read buffer in bytes.
-const SLICE: usize = 1 << 20;
+const CHUNK_SIZE: usize = 1 << 20;
 
 /// Checks the files and prints the verdict.
 pub(crate) fn run(options: &CheckLog) -> ExitCode {
     let lang = if options.zh { Lang::Zh } else { Lang::En };
     let (code, text) = match read(options) {
-        Ok(report) => (code(&report), words(&report, lang)),
+        Ok(report) => (code(&report), format_report(&report, lang)),
         Err(error) => (NO_VERDICT, error),
     };
     // Ignore a broken pipe, as with `head`, so that the exit code still reports the verdict.
@@ -66,7 +66,7 @@ fn read_files(check: &mut LogCheck, paths: &[PathBuf]) -> Result<Vec<File>, Stri
                 log_check::FILES_MAX
             ));
         }
-        let mut slice = vec![0; SLICE];
+        let mut slice = vec![0; CHUNK_SIZE];
         loop {
             let length = file.read(&mut slice).map_err(|error| failed(&error))?;
             if length == 0 || !check.read(&slice[..length]) {
@@ -93,14 +93,14 @@ fn quote(files: &mut [File], place: Place) -> Vec<u8> {
 
 const fn code(report: &Report) -> u8 {
     match report.verdict {
-        Verdict::Broken(_) => BROKEN,
-        Verdict::Sound => SOUND,
+        Verdict::Broken(_) => EXIT_VIOLATION,
+        Verdict::Sound => EXIT_CLEAN,
         Verdict::Unclear | Verdict::Nothing => NO_VERDICT,
     }
 }
 
 /// Formats the report for the terminal.
-fn words(report: &Report, lang: Lang) -> String {
+fn format_report(report: &Report, lang: Lang) -> String {
     let locale = log_check::locale(lang);
     let say = |message: &Message| locale.say(message);
     let mut text = format!("{}\n", say(&report.headline));
@@ -134,13 +134,13 @@ fn words(report: &Report, lang: Lang) -> String {
 mod tests {
     use super::*;
 
-    fn judge(text: &str) -> (u8, String) {
+    fn check_text(text: &str) -> (u8, String) {
         let folder = tempfile::tempdir().expect("a folder");
         let path = folder.path().join("raft.log");
         std::fs::write(&path, text).expect("a file");
         let files = vec![path];
         let report = read(&CheckLog { files, zh: false }).expect("a log");
-        (code(&report), words(&report, Lang::En))
+        (code(&report), format_report(&report, Lang::En))
     }
 
     #[test]
@@ -150,10 +150,10 @@ mod tests {
         };
         let own = "{\"id\":0,\"life\":1,\"term\":4}\n{\"id\":1,\"life\":1,\"term\":4}\n";
         let votes = format!("{own}{}", vote(4, 0));
-        let (code, text) = judge(&votes);
-        assert_eq!(code, SOUND, "{text}");
-        let (code, text) = judge(&format!("{votes}{}", vote(4, 1)));
-        assert_eq!(code, BROKEN);
+        let (code, text) = check_text(&votes);
+        assert_eq!(code, EXIT_CLEAN, "{text}");
+        let (code, text) = check_text(&format!("{votes}{}", vote(4, 1)));
+        assert_eq!(code, EXIT_VIOLATION);
         let what = "S2 votes twice in term 4: for S0, then for S1";
         assert!(text.contains(what), "{text}");
         for (line, to) in [(3, 0), (4, 1)] {
@@ -164,7 +164,7 @@ mod tests {
             "S0 becomes leader in term 1\n",
             &format!("{votes}--- FAIL: TestA\n"),
         ] {
-            let (code, text) = judge(unclear);
+            let (code, text) = check_text(unclear);
             assert_eq!(code, NO_VERDICT, "{text}");
             assert!(
                 text.contains("“Run your own Raft” tests your code"),

@@ -165,7 +165,7 @@ fn show(options: &CheckRaft, number: u32) -> Result<Verdict> {
         wants_lines: true,
     };
     let result = runner.run(order);
-    let result = result.unwrap_or_else(|| RunResult::of_hanging(schedule, 0));
+    let result = result.unwrap_or_else(|| RunResult::hung(schedule, 0));
     if let Some(trace) = &options.trace {
         std::fs::write(trace, &result.lines)
             .with_context(|| format!("cannot write {}", trace.display()))?;
@@ -202,7 +202,7 @@ fn show(options: &CheckRaft, number: u32) -> Result<Verdict> {
         shortest: (result.length, schedule),
         tests: Vec::new(),
     };
-    println!("{}", words(&bug, &program, &options.locale()));
+    println!("{}", format_bug(&bug, &program, &options.locale()));
     Ok(verdict)
 }
 
@@ -294,7 +294,10 @@ fn print(
         };
         println!("{}", serde_json::to_string(&answer)?);
     } else {
-        let bugs = progress.bugs.iter().map(|bug| words(bug, program, locale));
+        let bugs = progress
+            .bugs
+            .iter()
+            .map(|bug| format_bug(bug, program, locale));
         println!("{}", bugs.collect::<Vec<_>>().join("\n"));
         println!("{}", table(program, progress, locale));
         let runs = progress.runs;
@@ -359,7 +362,7 @@ fn work(
                 runner = Some(ready);
                 RunResult { schedule, ..result }
             }
-            None => RunResult::of_hanging(schedule, 0),
+            None => RunResult::hung(schedule, 0),
         };
         let spent = u64::try_from(began.elapsed().as_millis())?;
         each(&result, spent);
@@ -397,7 +400,7 @@ fn seconds(us: u64) -> String {
 }
 
 /// Formats a bug for the terminal.
-fn words(bug: &Bug, program: &Program, locale: &Locale) -> String {
+fn format_bug(bug: &Bug, program: &Program, locale: &Locale) -> String {
     let mut text = format!("{}\n", locale.say(&bug.cause.title()));
     // Writing to a `String` cannot fail.
     if let Some(code) = bug.cause.code() {

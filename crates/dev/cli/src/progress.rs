@@ -25,7 +25,7 @@ impl Progress {
     }
 
     /// Marks one more item as done.
-    pub(crate) fn one_more(&self) {
+    pub(crate) fn inc(&self) {
         let done = self.done.get() + 1;
         self.done.set(done);
         self.bar.inc(1);
@@ -36,7 +36,7 @@ impl Progress {
     }
 
     /// Prints a line above the progress bar.
-    pub(crate) fn say(&self, line: &str) {
+    pub(crate) fn println(&self, line: &str) {
         self.bar.suspend(|| println!("{line}"));
     }
 

@@ -56,7 +56,7 @@ pub(crate) fn run(options: &Soak) -> Result<()> {
     let json = format!("{:#}\n", document::json(&totals, options)?);
     std::fs::write(&out, json).with_context(|| format!("cannot write {}", out.display()))?;
     println!("written to {}", out.display());
-    judge(&totals)
+    check_totals(&totals)
 }
 
 fn default_out() -> Result<PathBuf> {
@@ -75,7 +75,7 @@ fn parse_profile(name: &str) -> Result<Profile> {
         .context("use store, raft, multiraft, page or all")
 }
 
-fn judge(totals: &Totals) -> Result<()> {
+fn check_totals(totals: &Totals) -> Result<()> {
     let missed = coverage::missed(totals);
     for miss in &missed {
         println!("threshold missed: {miss}");

@@ -18,7 +18,7 @@ fn shell(line: &str) -> Output {
 }
 
 /// Runs a soak with an injected bug, then runs the reproduction command of the first failure.
-fn hunt_and_repeat(profile: &str, seeds: &str, rule: &str) {
+fn find_and_reproduce(profile: &str, seeds: &str, rule: &str) {
     let hunt = format!("cargo xtask soak --seeds {seeds} --profile {profile} --rule {rule}");
     let found = shell(&hunt);
     assert!(!found.status.success(), "the injected bug was not found");
@@ -44,9 +44,9 @@ fn hunt_and_repeat(profile: &str, seeds: &str, rule: &str) {
 
 #[test]
 fn printed_command_reproduces_failure_with_trace() {
-    hunt_and_repeat("raft", "0..3", "reads_without_a_lease");
-    hunt_and_repeat("store", "0..1", "applies_once_more");
-    hunt_and_repeat("multiraft", "1..2", "every_operation_is_new");
+    find_and_reproduce("raft", "0..3", "reads_without_a_lease");
+    find_and_reproduce("store", "0..1", "applies_once_more");
+    find_and_reproduce("multiraft", "1..2", "every_operation_is_new");
 }
 
 #[test]

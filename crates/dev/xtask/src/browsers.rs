@@ -8,10 +8,10 @@ use std::process::Command;
 use anyhow::Result;
 
 use crate::steps::Steps;
-use crate::system_packages::{self, Needed};
-use crate::tools::Ready;
+use crate::system_packages::{self, SystemPackage};
+use crate::tools::InstalledTools;
 
-const CHROMIUM: Needed = Needed {
+const CHROMIUM: SystemPackage = SystemPackage {
     programs: &["chromium", "chromium-browser", "google-chrome"],
     // The CJK fonts are for the Chinese UI. Most tests prefer the headless shell. It is given as a
     // pattern, which apt accepts even if no package matches.
@@ -21,11 +21,11 @@ const CHROMIUM: Needed = Needed {
         "'?exact-name(chromium-headless-shell)'",
     ],
 };
-const CHROMEDRIVER: Needed = Needed {
+const CHROMEDRIVER: SystemPackage = SystemPackage {
     programs: &["chromedriver"],
     packages: &["chromium-driver"],
 };
-const FIREFOX: Needed = Needed {
+const FIREFOX: SystemPackage = SystemPackage {
     programs: &["firefox-esr", "firefox"],
     packages: &["firefox-esr"],
 };
@@ -50,7 +50,7 @@ pub(crate) struct Installed {
 impl Browser {
     /// Finds the browser and its driver, installing them if possible. For Firefox, `tools` must
     /// include geckodriver.
-    pub(crate) fn prepare(self, tools: &Ready, steps: &mut Steps) -> Result<Installed> {
+    pub(crate) fn prepare(self, tools: &InstalledTools, steps: &mut Steps) -> Result<Installed> {
         let (program, driver) = match self {
             Self::Chromium => {
                 let found = system_packages::prepare(&[CHROMIUM, CHROMEDRIVER], steps)?;
@@ -71,7 +71,7 @@ impl Browser {
 
 impl Installed {
     /// Sets the environment variables that select this browser and its driver.
-    pub(crate) fn tell(&self, command: &mut Command) {
+    pub(crate) fn configure(&self, command: &mut Command) {
         // The test runner uses the first driver that it finds in the environment, so clear the
         // others.
         for name in ["CHROMEDRIVER", "GECKODRIVER"] {

@@ -18,7 +18,7 @@ pub(crate) fn run(options: &Clean) -> Result<()> {
     let root = exec::root();
     let mut folders = vec![root.join("dist"), exec::target_dir(), root.join("target")];
     if options.tools {
-        folders.push(tools::folder()?);
+        folders.push(tools::cache_dir()?);
     }
     for folder in folders {
         exec::remove(&folder)?;

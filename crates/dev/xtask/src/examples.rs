@@ -7,7 +7,7 @@ use anyhow::Result;
 use crate::exec;
 use crate::files::Files;
 use crate::steps::Steps;
-use crate::tools::Ready;
+use crate::tools::InstalledTools;
 
 /// The playground's URL in the examples. The tests replace it with that of their server.
 const PLAYGROUND: &str = "https://your.host/playground/";
@@ -16,11 +16,11 @@ const REVEAL_CDN: &str = "https://cdn.jsdelivr.net/npm/reveal.js@6.0.2/dist/";
 const REVEAL_FILES: [&str; 3] = ["reveal.js", "reveal.css", "theme/white.css"];
 
 /// Builds the site from the built page in `dist` and returns its directory.
-pub(crate) fn build(dist: &Path, tools: &Ready, steps: &mut Steps) -> Result<PathBuf> {
+pub(crate) fn build(dist: &Path, tools: &InstalledTools, steps: &mut Steps) -> Result<PathBuf> {
     let folder = exec::report_dir("examples")?;
     exec::remove(&folder)?;
     let (mut site, mut book) = (Files::default(), Files::default());
-    for (name, bytes) in Files::from_folder(&dist.join("examples"))?.iter() {
+    for (name, bytes) in Files::from_dir(&dist.join("examples"))?.iter() {
         if let Some(name) = name.strip_prefix("book/") {
             book.add(name, bytes.to_vec());
         } else {

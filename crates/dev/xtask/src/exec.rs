@@ -100,7 +100,7 @@ pub(crate) fn logged(command: &mut Command, log: &Path, progress: &Progress) -> 
         progress.detail(&text);
         if spoke.elapsed() > HEARTBEAT {
             spoke = Instant::now();
-            progress.say(&format!("  … {}", text.trim()));
+            progress.println(&format!("  … {}", text.trim()));
         }
         last.push_back(text);
         if last.len() > LOG_LINES_MAX {
@@ -111,11 +111,11 @@ pub(crate) fn logged(command: &mut Command, log: &Path, progress: &Progress) -> 
     if status.success() {
         return Ok(());
     }
-    progress.say(&format!("--- the last lines of {}", log.display()));
+    progress.println(&format!("--- the last lines of {}", log.display()));
     for line in &last {
-        progress.say(&format!("  {line}"));
+        progress.println(&format!("  {line}"));
     }
-    progress.say("---");
+    progress.println("---");
     bail!(
         "`{words}` failed ({status}); all of its output is in {}",
         log.display()

@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::browsers::Browser;
 use crate::steps::Steps;
-use crate::tools::Ready;
+use crate::tools::InstalledTools;
 use crate::{engine_tools, exec, go_tests, page, test};
 
 /// Prints each file's size after Brotli compression at maximum quality, which is Node's default.
@@ -148,11 +148,11 @@ fn measure(options: &Figures, steps: &mut Steps) -> Result<()> {
         page::build_release(steps)?;
     }
     page::Trunk::prepare(page::Profile::Quick, steps)?.build_hooks(steps)?;
-    let chromium = Browser::Chromium.prepare(&Ready::default(), steps)?;
+    let chromium = Browser::Chromium.prepare(&InstalledTools::default(), steps)?;
     let go = go_tests::prepare(steps)?;
     let log = exec::report_dir("logs")?.join("figures.log");
     let mut command = test::e2e("e2e")?;
-    chromium.tell(&mut command);
+    chromium.configure(&mut command);
     go_tests::choose(go.as_deref(), &mut command)?;
     command.args(["--", "--include-ignored", "figures::", "transfer::"]);
     command.env("E2E_WRITING_SECONDS", WRITING_SECONDS);

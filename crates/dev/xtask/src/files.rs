@@ -12,9 +12,9 @@ pub(crate) struct Files(BTreeMap<String, Vec<u8>>);
 
 impl Files {
     /// Recursively reads all files in `folder`.
-    pub(crate) fn from_folder(folder: &Path) -> Result<Self> {
+    pub(crate) fn from_dir(folder: &Path) -> Result<Self> {
         let mut files = Self::default();
-        files.read_folder("", folder)?;
+        files.add_dir("", folder)?;
         Ok(files)
     }
 
@@ -55,13 +55,13 @@ impl Files {
         Ok(())
     }
 
-    fn read_folder(&mut self, prefix: &str, folder: &Path) -> Result<()> {
+    fn add_dir(&mut self, prefix: &str, folder: &Path) -> Result<()> {
         let cannot = || format!("cannot read {}", folder.display());
         for entry in std::fs::read_dir(folder).with_context(cannot)? {
             let entry = entry.with_context(cannot)?;
             let name = format!("{prefix}{}", entry.file_name().to_string_lossy());
             if entry.path().is_dir() {
-                self.read_folder(&format!("{name}/"), &entry.path())?;
+                self.add_dir(&format!("{name}/"), &entry.path())?;
             } else {
                 self.read(&name, &entry.path())?;
             }

@@ -5,7 +5,7 @@ use clap::Args;
 
 use crate::browsers::Browser;
 use crate::steps::Steps;
-use crate::tools::Ready;
+use crate::tools::InstalledTools;
 use crate::{exec, page, test};
 
 /// Options of `shots`.
@@ -21,7 +21,7 @@ pub(crate) struct Shots {
 
 /// Builds the page and runs the suite in Chromium.
 pub(crate) fn run(options: &Shots, steps: &mut Steps) -> Result<()> {
-    let chromium = Browser::Chromium.prepare(&Ready::default(), steps)?;
+    let chromium = Browser::Chromium.prepare(&InstalledTools::default(), steps)?;
     if !options.no_build {
         page::build_release(steps)?;
     }
@@ -29,7 +29,7 @@ pub(crate) fn run(options: &Shots, steps: &mut Steps) -> Result<()> {
     let folder = exec::report_dir("shots")?;
     let log = exec::report_dir("logs")?.join("shots.log");
     let mut command = test::e2e("shots")?;
-    chromium.tell(&mut command);
+    chromium.configure(&mut command);
     command.env("E2E_SHOTS", &folder);
     steps.run("shots", |progress| {
         exec::logged(&mut command, &log, progress)

@@ -133,7 +133,7 @@ impl Progress {
     }
 
     /// Prints a line above the spinner.
-    pub(crate) fn say(&self, line: &str) {
+    pub(crate) fn println(&self, line: &str) {
         match &self.bar {
             Some(bar) => bar.println(line),
             None => println!("{line}"),

@@ -59,7 +59,7 @@ const TEXTS: [&str; 7] = [
 pub(crate) fn run(progress: &Progress) -> Result<()> {
     let problems = problems(&exec::root())?;
     for problem in &problems {
-        progress.say(&format!("  {problem}"));
+        progress.println(&format!("  {problem}"));
     }
     if problems.is_empty() {
         Ok(())

@@ -12,15 +12,15 @@ use crate::steps::{Progress, Steps};
 
 /// A required program and the packages that provide it.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Needed {
+pub(crate) struct SystemPackage {
     /// Alternative names. The first one found on `PATH` is used.
     pub(crate) programs: &'static [&'static str],
     pub(crate) packages: &'static [&'static str],
 }
 
 /// Returns the paths of these programs, installing any that are missing. Runs as one step.
-pub(crate) fn prepare(needed: &[Needed], steps: &mut Steps) -> Result<Vec<PathBuf>> {
-    let find = |needed: &Needed| needed.programs.iter().find_map(|name| exec::find(name));
+pub(crate) fn prepare(needed: &[SystemPackage], steps: &mut Steps) -> Result<Vec<PathBuf>> {
+    let find = |needed: &SystemPackage| needed.programs.iter().find_map(|name| exec::find(name));
     steps.run("packages", |progress| {
         let missing = needed.iter().filter(|needed| find(needed).is_none());
         let missing: Vec<&str> = missing
@@ -49,7 +49,7 @@ fn install(packages: &[&str], progress: &Progress) -> Result<()> {
              your system's package manager"
         );
     }
-    progress.say(&format!("  installing {names}"));
+    progress.println(&format!("  installing {names}"));
     let logs = exec::report_dir("logs")?;
     let apt_get = |arguments: &str, log: &str| {
         let line = format!("DEBIAN_FRONTEND=noninteractive apt-get {arguments}");

@@ -17,7 +17,7 @@ use crate::go_tests;
 use crate::page::{self, Profile, Trunk};
 use crate::results::{Failed, Results};
 use crate::steps::Steps;
-use crate::tools::{self, AXE, GECKODRIVER, MDBOOK, REVEAL, Ready, WASM_TARGET};
+use crate::tools::{self, AXE, GECKODRIVER, InstalledTools, MDBOOK, REVEAL, WASM_TARGET};
 use crate::{examples, release};
 
 /// Timeouts in seconds for a browser suite and for starting its driver.
@@ -25,7 +25,7 @@ const BROWSER_SECONDS_MAX: &str = "600";
 const DRIVER_SECONDS_MAX: &str = "60";
 
 /// Failed end-to-end tests are retried once on their own if no more than this many failed.
-const SECOND_TRIES_MAX: usize = 3;
+const MAX_RETRIES: usize = 3;
 
 /// End-to-end tests whose results do not depend on the browser, so they are skipped in Firefox.
 const ONLY_IN_CHROMIUM: &[&str] = &[
@@ -41,19 +41,19 @@ const ONLY_IN_CHROMIUM: &[&str] = &[
     "forms::",
     "submissions::honest_links",
     "submissions::many_different_runs",
-    "hands::",
-    "lecturers::saved_scenario_becomes",
-    "lecturers::embed_loads_lesson",
+    "message_commands::",
+    "instructors::saved_scenario_becomes",
+    "instructors::embed_loads_lesson",
     "lessons::",
     "links::",
-    "minute::",
-    "moments::",
+    "first_visit::",
+    "explanations::",
     "network::",
     "own_log::uncheckable_log_suggests",
     "own_log::example_log_shows",
     "own_raft::cluster_pauses_while",
     "own_raft_bugs::",
-    "own_raft_hand::violation_stops_interactive",
+    "own_raft_interactive::violation_stops_interactive",
     "own_tinykv::",
     "past::",
     "recording::more_seeds_match",
@@ -71,8 +71,8 @@ const ONLY_IN_CHROMIUM: &[&str] = &[
     "time::paused_dots_match",
     "transfer::",
     "trunk_serve::",
-    "verbs::",
-    "weather::invalid_url_shows",
+    "commands::",
+    "browser_faults::invalid_url_shows",
     "workloads::",
 ];
 
@@ -111,7 +111,7 @@ enum Group {
 }
 
 /// The groups that run without `--all`.
-const USUAL: [Group; 5] = [
+const DEFAULT_GROUPS: [Group; 5] = [
     Group::Native,
     Group::Go,
     Group::Node,
@@ -134,7 +134,7 @@ impl Group {
     }
 
     /// Returns the command that reruns a single failed test.
-    fn again(self, test: &Failed, all: bool) -> String {
+    fn rerun_command(self, test: &Failed, all: bool) -> String {
         let Failed { name, target, .. } = test;
         let ignored = if all { "--include-ignored " } else { "" };
         match self {
@@ -157,7 +157,7 @@ struct Outcome {
 
 /// The tools, browsers and site that the test groups need.
 struct Prepared {
-    tools: Ready,
+    tools: InstalledTools,
     browsers: Vec<Installed>,
     /// `None` if no end-to-end tests were selected.
     site: Option<TestSite>,
@@ -177,7 +177,7 @@ struct TestSite {
 }
 
 impl TestSite {
-    fn build(options: &Test, tools: &Ready, steps: &mut Steps) -> Result<Self> {
+    fn build(options: &Test, tools: &InstalledTools, steps: &mut Steps) -> Result<Self> {
         let trunk = Trunk::prepare(Profile::Quick, steps)?;
         let page = exec::report_dir("page/quick")?;
         trunk.build(&page, steps)?;
@@ -201,7 +201,7 @@ impl TestSite {
 pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
     let groups: BTreeSet<Group> = match options.only.as_slice() {
         [] if options.all => Group::value_variants().iter().copied().collect(),
-        [] => USUAL.into(),
+        [] => DEFAULT_GROUPS.into(),
         only => only.iter().copied().collect(),
     };
     let needs_go = [
@@ -359,7 +359,7 @@ impl Prepared {
     fn choose_browser(&self, group: Group, command: &mut Command) {
         let mut browsers = self.browsers.iter();
         if let Some(chosen) = browsers.find(|one| Some(one.browser) == group.browser()) {
-            chosen.tell(command);
+            chosen.configure(command);
         }
     }
 
@@ -419,7 +419,7 @@ impl Prepared {
         }
         let mut outcome = stage(&group.name(), &mut first, steps)?;
         let failed = &outcome.results.failed;
-        if (1..=SECOND_TRIES_MAX).contains(&failed.len()) {
+        if (1..=MAX_RETRIES).contains(&failed.len()) {
             let names: Vec<&String> = failed.iter().map(|failed| &failed.name).collect();
             let mut second = command()?;
             second.arg("--exact").args(&names);
@@ -500,7 +500,10 @@ fn conclude(
             for line in &test.output {
                 println!("  {line}");
             }
-            println!("to run only this test: {}", group.again(test, options.all));
+            println!(
+                "to run only this test: {}",
+                group.rerun_command(test, options.all)
+            );
         }
         let is_empty = results.passed == 0 && options.rest.is_empty();
         let error = error.map(|error| format!("{error:#}"));

@@ -135,16 +135,16 @@ pub(crate) const WORKFLOW_PARSER: Tool = Tool {
 
 /// Installed tools, as directories to prepend to `PATH`.
 #[derive(Debug, Default)]
-pub(crate) struct Ready {
+pub(crate) struct InstalledTools {
     folders: Vec<PathBuf>,
 }
 
 /// Installs the WebAssembly target and `tools` if they are missing. Runs as one step.
-pub(crate) fn prepare(tools: &[Tool], steps: &mut Steps) -> Result<Ready> {
+pub(crate) fn prepare(tools: &[Tool], steps: &mut Steps) -> Result<InstalledTools> {
     steps.run("tools", |progress| {
         add_wasm_target()?;
         let folders = tools.iter().map(|tool| tool.ensure(progress));
-        Ok(Ready {
+        Ok(InstalledTools {
             folders: folders.collect::<Result<_>>()?,
         })
     })
@@ -171,7 +171,7 @@ pub(crate) fn has_micromamba() -> bool {
 }
 
 /// Returns the tool cache directory.
-pub(crate) fn folder() -> Result<PathBuf> {
+pub(crate) fn cache_dir() -> Result<PathBuf> {
     let set = |name: &str| std::env::var_os(name).filter(|value| !value.is_empty());
     let base = set("XDG_CACHE_HOME")
         .map(PathBuf::from)
@@ -190,7 +190,7 @@ impl Tool {
         {
             return Ok(folder.to_path_buf());
         }
-        let all = folder()?;
+        let all = cache_dir()?;
         let own = all.join(format!("{}-{}", self.file_name(), self.version));
         let programs = own.join(match self.source {
             Source::Cargo(_) | Source::Release(_) | Source::Conda => "bin",
@@ -399,7 +399,7 @@ pub(crate) fn add_wasm_target() -> Result<()> {
     Ok(())
 }
 
-impl Ready {
+impl InstalledTools {
     /// Adds `wasm-bindgen`. If no prebuilt one is available, compiles ours in `crates/dev/bindgen`.
     pub(crate) fn with_wasm_bindgen(self, steps: &mut Steps) -> Result<Self> {
         let selection = ["--package", "bindgen", "--no-default-features"];

@@ -18,8 +18,8 @@ use types::{
 };
 
 use crate::{
-    message::{QUICK_US, event, index, safe, store},
-    run::{MessageWay, Place, TraceRun},
+    message::{INSTANT_US, event, index, safe, store},
+    run::{MessageRecord, Place, TraceRun},
     world::{Group, Server, World},
 };
 
@@ -51,8 +51,8 @@ impl TraceRun {
         // The page animates a message from its send and due times, so give instant messages a
         // duration.
         for message in &mut frame.messages {
-            if message.due.since(message.sent) < QUICK_US {
-                let half = QUICK_US / 2;
+            if message.due.since(message.sent) < INSTANT_US {
+                let half = INSTANT_US / 2;
                 message.sent = VirtualTime::new(at.now.get().saturating_sub(half));
                 message.due = at.now.plus(half);
             }
@@ -140,7 +140,7 @@ impl TraceRun {
     }
 
     /// The messages that arrived or were lost between two positions, in order.
-    fn ended(&self, from: Place, to: Place) -> impl DoubleEndedIterator<Item = &MessageWay> {
+    fn ended(&self, from: Place, to: Place) -> impl DoubleEndedIterator<Item = &MessageRecord> {
         let first = self.ends.partition_point(|(place, _)| *place < from);
         let last = self.ends.partition_point(|(place, _)| *place < to);
         let ends = self.ends[first..last.max(first)].iter();

@@ -8,7 +8,6 @@
 
 mod actions;
 mod controller;
-mod film;
 mod frame;
 mod lesson;
 mod live;
@@ -24,6 +23,7 @@ mod steps;
 mod stores;
 #[cfg(test)]
 mod tests;
+mod timeline;
 mod update;
 mod view;
 mod world;

@@ -97,7 +97,9 @@ impl Session {
 
     /// Runs the servers up to `until`, unless they stop earlier.
     pub(crate) fn run(&mut self, run: &mut TraceRun, until: VirtualTime) {
-        while !(self.live.is_ours() && self.live.now_us() >= until.get()) && self.live.step() {}
+        while !(self.live.is_taken_over() && self.live.now_us() >= until.get()) && self.live.step()
+        {
+        }
         run.extend(self.live.take_lines());
     }
 
@@ -122,7 +124,7 @@ impl Session {
         action: &Action,
     ) -> Result<Acted, Misuse> {
         if now.plus(AFTER_US) < self.now() {
-            self.live.go_back(now.get());
+            self.live.rewind(now.get());
             *run = TraceRun::default();
             self.run(run, now);
         }

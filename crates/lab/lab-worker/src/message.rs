@@ -11,24 +11,24 @@ use types::{
 
 use crate::{
     frame::{At, region_id},
-    run::{MessageWay, Place, TraceRun},
+    run::{MessageRecord, Place, TraceRun},
 };
 
 /// Messages take no time on the labs' reliable network. A message faster than this, in
 /// microseconds, is drawn halfway along its link until its arrival is shown.
-pub(crate) const QUICK_US: u64 = 1_000;
+pub(crate) const INSTANT_US: u64 = 1_000;
 
-impl MessageWay {
+impl MessageRecord {
     /// Whether the message arrives almost instantly.
     pub(crate) fn is_quick(&self) -> bool {
         let took = self.end.map(|(_, us)| us.saturating_sub(self.sent.1));
-        took.is_some_and(|us| us < QUICK_US)
+        took.is_some_and(|us| us < INSTANT_US)
     }
 }
 
 impl TraceRun {
     /// The frame data of a message, or `None` if its request cannot be parsed.
-    pub(crate) fn message(&self, way: &MessageWay) -> Option<MessageFrame> {
+    pub(crate) fn message(&self, way: &MessageRecord) -> Option<MessageFrame> {
         let request = self.request(way)?;
         let reply = way.end.filter(|_| way.is_answer && way.loss.is_none());
         let reply = reply.and_then(|(place, _)| match self.line(place)? {
@@ -40,11 +40,11 @@ impl TraceRun {
         });
         let kind = Kind::of(request.call);
         let has_entries = !request.fields.entries().is_empty();
-        let says_yes = reply.as_ref().and_then(|fields| fields.says_yes(kind));
+        let says_yes = reply.as_ref().and_then(|fields| fields.is_success(kind));
         let term = reply.as_ref().and_then(Fields::term);
         let term = term.or_else(|| request.fields.term()).unwrap_or(0);
         // The arrival time is unknown if the run ended first.
-        let takes_us = way.takes_us.unwrap_or(QUICK_US);
+        let takes_us = way.takes_us.unwrap_or(INSTANT_US);
         let due = way.end.map_or(way.sent.1 + takes_us, |(_, us)| us);
         Some(MessageFrame {
             id: made_by(way.sent.0),
@@ -66,14 +66,14 @@ impl TraceRun {
     }
 
     /// A message in flight, as it is drawn at a moment.
-    pub(crate) fn flying(&self, way: &MessageWay, at: At) -> Option<MessageFrame> {
+    pub(crate) fn flying(&self, way: &MessageRecord, at: At) -> Option<MessageFrame> {
         let Some(since) = way.held_since(at.place) else {
             return self
                 .message(way)
                 .filter(|_| self.is_on_its_way(way, at.now));
         };
         // A held message stays in place, regardless of when it arrives.
-        let mut message = self.message(&MessageWay { end: None, ..*way })?;
+        let mut message = self.message(&MessageRecord { end: None, ..*way })?;
         message.held = Some(Held {
             since: VirtualTime::new(since),
             by: Holder::Hand,
@@ -82,11 +82,11 @@ impl TraceRun {
     }
 
     /// The frame data of a lost message.
-    pub(crate) fn lost(&self, way: &MessageWay) -> Option<LostMessage> {
+    pub(crate) fn lost(&self, way: &MessageRecord) -> Option<LostMessage> {
         let mut message = self.message(way)?;
         let (_, at) = way.end?;
         // Extend the due time, so that the message is lost partway along its link.
-        message.due = message.due.plus(at - way.sent.1).plus(QUICK_US);
+        message.due = message.due.plus(at - way.sent.1).plus(INSTANT_US);
         Some(LostMessage {
             message,
             at: VirtualTime::new(at),

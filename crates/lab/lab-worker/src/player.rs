@@ -235,7 +235,7 @@ fn refusal(reason: &str) -> ReplayError {
 /// Everything the page needs to show a newly opened run.
 fn opened(run: &TraceRun, at: At, group: u32) -> ReplayResult {
     ReplayResult {
-        film: run.film(at.place, group),
+        film: run.timeline_frames(at.place, group),
         happenings: run.actions(),
         frame: Some(Box::new(run.frame(at, at.place, group))),
         ..ReplayResult::default()

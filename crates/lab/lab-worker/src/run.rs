@@ -13,7 +13,7 @@ use types::{
 use crate::{message::safe, world::World};
 
 /// Number of lines between state checkpoints, which keep seeks fast.
-const KEPT_EVERY: usize = 512;
+const CHECKPOINT_INTERVAL: usize = 512;
 
 /// A position in a run: the number of trace lines before it.
 pub(crate) type Place = usize;
@@ -30,7 +30,7 @@ struct LineAt {
 
 /// The lifecycle of one request or reply.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct MessageWay {
+pub(crate) struct MessageRecord {
     /// The line of the request.
     pub(crate) request: Place,
     /// The kind of the request, and its term if known.
@@ -55,11 +55,11 @@ pub(crate) struct MessageWay {
 pub(crate) struct TraceRun {
     text: Vec<u8>,
     lines: Vec<LineAt>,
-    pub(crate) ways: Vec<MessageWay>,
+    pub(crate) ways: Vec<MessageRecord>,
     /// Message arrivals and losses, in order: the line and the index into `ways`.
     pub(crate) ends: Vec<(Place, usize)>,
     reader: Reader,
-    /// The state before each [`KEPT_EVERY`]th line.
+    /// The state before each [`CHECKPOINT_INTERVAL`]th line.
     kept: Vec<World>,
     /// The state after the last line.
     newest: World,
@@ -85,7 +85,7 @@ impl TraceRun {
                 Some(timed) => {
                     self.reader.take(&timed, self.lines.len(), &mut self.ways);
                     let us = self.reader.us;
-                    let is_heeded = World::heeds(&timed.line);
+                    let is_heeded = World::affects_state(&timed.line);
                     self.lines.push(LineAt {
                         begin,
                         end,
@@ -106,10 +106,10 @@ impl TraceRun {
         let mut world = std::mem::take(&mut self.newest);
         let mut before: Vec<_> = world.roles().collect();
         for place in first..self.lines.len() {
-            if place.is_multiple_of(KEPT_EVERY) {
+            if place.is_multiple_of(CHECKPOINT_INTERVAL) {
                 self.kept.push(world.clone());
             }
-            self.carry_out(place, &mut world);
+            self.apply_line(place, &mut world);
             if !world.roles().eq(before.iter().copied()) {
                 before = world.roles().collect();
                 self.changes.push(place + 1);
@@ -160,7 +160,7 @@ impl TraceRun {
     }
 
     /// The request that a message belongs to.
-    pub(crate) fn request(&self, way: &MessageWay) -> Option<Request<'_>> {
+    pub(crate) fn request(&self, way: &MessageRecord) -> Option<Request<'_>> {
         match self.line(way.request)? {
             Line::Request(request) => Some(request),
             _ => None,
@@ -170,16 +170,16 @@ impl TraceRun {
     /// The state of all servers at a moment.
     pub(crate) fn world(&self, place: Place) -> World {
         let place = place.min(self.end());
-        let kept = (place / KEPT_EVERY).min(self.kept.len().saturating_sub(1));
+        let kept = (place / CHECKPOINT_INTERVAL).min(self.kept.len().saturating_sub(1));
         let mut world = self.kept.get(kept).cloned().unwrap_or_default();
-        for line in kept * KEPT_EVERY..place {
-            self.carry_out(line, &mut world);
+        for line in kept * CHECKPOINT_INTERVAL..place {
+            self.apply_line(line, &mut world);
         }
         world
     }
 
     /// Applies one line to `world`.
-    pub(crate) fn carry_out(&self, place: Place, world: &mut World) {
+    pub(crate) fn apply_line(&self, place: Place, world: &mut World) {
         let is_heeded = self.lines.get(place).is_some_and(|line| line.is_heeded);
         match is_heeded.then(|| self.timed(place)).flatten() {
             Some(Timed {
@@ -219,7 +219,7 @@ impl TraceRun {
     }
 }
 
-impl MessageWay {
+impl MessageRecord {
     /// Applies a latency or hold update to an in-flight message.
     fn travel(&mut self, step: &Step<'_>, (place, now): (Place, u64)) {
         match *step {
@@ -268,7 +268,7 @@ struct Reader {
 }
 
 impl Reader {
-    fn take(&mut self, timed: &Timed<'_>, place: Place, ways: &mut Vec<MessageWay>) {
+    fn take(&mut self, timed: &Timed<'_>, place: Place, ways: &mut Vec<MessageRecord>) {
         // Keep time monotonic, even for a malformed file.
         self.us = self.us.max(safe(timed.us));
         let here = (place, self.us);
@@ -305,7 +305,7 @@ impl Reader {
                 {
                     self.vote_encoding.learn(request.from, *vote);
                 }
-                let way = MessageWay {
+                let way = MessageRecord {
                     request: here.0,
                     asks,
                     is_answer: false,
@@ -329,7 +329,7 @@ impl Reader {
         }
     }
 
-    fn has_arrived(&self, rpc: u64, ways: &[MessageWay]) -> bool {
+    fn has_arrived(&self, rpc: u64, ways: &[MessageRecord]) -> bool {
         let newest = self.open.get(&rpc);
         newest.is_some_and(|(way, _)| ways[*way].end.is_some())
     }
@@ -339,7 +339,7 @@ impl Reader {
         rpc: u64,
         step: &Step<'_>,
         here: (Place, u64),
-        ways: &mut Vec<MessageWay>,
+        ways: &mut Vec<MessageRecord>,
     ) {
         let Some((at, is_cut)) = self.open.get(&rpc).copied() else {
             return;
@@ -352,7 +352,7 @@ impl Reader {
                 return;
             }
             Step::Answered => {
-                let answer = MessageWay {
+                let answer = MessageRecord {
                     is_answer: true,
                     from: way.to,
                     to: way.from,
@@ -383,7 +383,7 @@ impl Reader {
         self.ends.push((end.0, at));
     }
 
-    fn send(&mut self, rpc: u64, way: MessageWay, ways: &mut Vec<MessageWay>) {
+    fn send(&mut self, rpc: u64, way: MessageRecord, ways: &mut Vec<MessageRecord>) {
         let is_cut = self.blocked.contains(&(way.from, way.to));
         self.open.insert(rpc, (ways.len(), is_cut));
         ways.push(way);

@@ -19,7 +19,7 @@ use types::sorted::SortedSet;
 use crate::lesson::Lesson;
 
 pub(crate) use self::{
-    earlier::{Earlier, Fate, OldBug},
+    earlier::{Fate, OldBug, PreviousBuild},
     parts::{Part, parts, short_name},
 };
 
@@ -66,7 +66,7 @@ pub(crate) struct Build {
     /// The search over this build.
     pub search: Search,
     /// The results of the previous build, or `None` for the first build.
-    pub earlier: Option<Earlier>,
+    pub earlier: Option<PreviousBuild>,
 }
 
 /// The run that is shown.

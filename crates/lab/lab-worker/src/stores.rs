@@ -11,8 +11,8 @@ use types::{
 
 use crate::{
     live::misuse,
-    message::{QUICK_US, event, safe, store},
-    run::{MessageWay, TraceRun},
+    message::{INSTANT_US, event, safe, store},
+    run::{MessageRecord, TraceRun},
     world::{Group, World},
 };
 
@@ -55,8 +55,8 @@ impl TraceRun {
 
     /// Whether a message is still in flight. A store discards some messages before they reach a
     /// peer, which the trace does not record.
-    pub(crate) fn is_on_its_way(&self, way: &MessageWay, now: VirtualTime) -> bool {
-        let due = way.sent.1 + way.takes_us.unwrap_or(QUICK_US);
+    pub(crate) fn is_on_its_way(&self, way: &MessageRecord, now: VirtualTime) -> bool {
+        let due = way.sent.1 + way.takes_us.unwrap_or(INSTANT_US);
         !self.has_stores() || way.end.is_some() || now.get() <= due
     }
 

@@ -224,7 +224,7 @@ fn shorter_run_of_shown_bug_is_offered() {
         state.update(Event::Ran(Box::new(RunResult {
             cause: Some(bug.cause.clone()),
             length: length(faults),
-            ..RunResult::of_hanging(run(0, number), 900)
+            ..RunResult::hung(run(0, number), 900)
         })));
         assert_eq!(state.shorter(), shorter);
     }
@@ -283,13 +283,13 @@ fn search_pauses_while_cluster_is_shown() {
 }
 
 fn hanging(schedule: Schedule) -> Box<RunResult> {
-    Box::new(RunResult::of_hanging(schedule, 900))
+    Box::new(RunResult::hung(schedule, 900))
 }
 
 fn saved(schedule: Schedule) -> Box<SavedRun> {
     Box::new(SavedRun {
         test: "TestSaved".to_owned(),
-        result: RunResult::of_hanging(schedule, 5),
+        result: RunResult::hung(schedule, 5),
         files: Vec::new(),
     })
 }

@@ -20,7 +20,7 @@ use trace::Timed;
 use types::{id::StoreId, time::VirtualTime};
 
 use crate::lesson::{self, Lesson};
-use crate::state::{Build, Earlier, Failure, File, SavedProgram, Search, Shown, State, id};
+use crate::state::{Build, Failure, File, PreviousBuild, SavedProgram, Search, Shown, State, id};
 use crate::steps;
 
 /// Number of runs added when the user asks for more.
@@ -336,7 +336,7 @@ impl State {
         let Some(file) = self.opening.take() else {
             return;
         };
-        let earlier = self.build.take().map(|build| Earlier {
+        let earlier = self.build.take().map(|build| PreviousBuild {
             program: build.program,
             progress: build.search.progress,
         });

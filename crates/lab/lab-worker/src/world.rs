@@ -5,7 +5,7 @@ use trace::{
 };
 use types::sorted::{SortedMap, SortedSet};
 
-use crate::{message::safe, run::MessageWay};
+use crate::{message::safe, run::MessageRecord};
 
 /// The most recently traced state of a server.
 #[derive(Debug, Clone, Default)]
@@ -147,7 +147,7 @@ impl World {
 
     /// Whether [`World::take`] or [`World::progress`] may need this line. Most lines only advance a
     /// message.
-    pub(crate) fn heeds(line: &Line<'_>) -> bool {
+    pub(crate) fn affects_state(line: &Line<'_>) -> bool {
         match line {
             Line::Request(request) => Kind::of(request.call) == Kind::Vote,
             Line::Progress { step, .. } => matches!(step, Step::Answered | Step::Back(_)),
@@ -231,7 +231,7 @@ impl World {
     }
 
     /// Applies a step of an RPC. `way` is the message that arrives or is sent in this step.
-    pub(crate) fn progress(&mut self, group: u32, way: &MessageWay, step: &Step<'_>) {
+    pub(crate) fn progress(&mut self, group: u32, way: &MessageRecord, step: &Step<'_>) {
         let (kind, term) = way.asks;
         match step {
             // A server that accepts entries from a leader is its follower.
@@ -246,7 +246,7 @@ impl World {
             Step::Back(reply) if kind == Kind::Vote => {
                 let server = self.server(group, way.to);
                 let from = store_of(way.from);
-                if let Some(granted) = reply.says_yes(kind)
+                if let Some(granted) = reply.is_success(kind)
                     && term == server.campaign
                     && !server.votes.iter().any(|(one, _)| *one == from)
                 {

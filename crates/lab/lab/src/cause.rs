@@ -4,7 +4,7 @@ use i18n::{Arg, Message};
 use log_check::trace::{BrokenRule, Code, Moment, Standstill};
 use serde::{Deserialize, Serialize};
 
-use crate::go_output::{Crash, KEEPS_LOCK, Waiting};
+use crate::go_output::{Crash, HOLDS_LOCK, Waiting};
 
 /// Why a run failed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -165,7 +165,7 @@ impl Waiting {
     pub fn title(&self) -> Message {
         let key = match self.state.as_str() {
             _ if self.wants_lock() => "goroutine-lock",
-            KEEPS_LOCK => "goroutine-holds-lock",
+            HOLDS_LOCK => "goroutine-holds-lock",
             "chan send" => "goroutine-send",
             "chan receive" => "goroutine-receive",
             "select" => "goroutine-select",

@@ -11,7 +11,7 @@ const MESSAGE_MAX: usize = 300;
 /// Maximum number of blocked goroutine locations to keep.
 const WAITING_MAX: usize = 8;
 /// Synthetic [`Waiting`] state for the line that acquired a lock. Go has no such state.
-pub(crate) const KEEPS_LOCK: &str = "keeps a lock";
+pub(crate) const HOLDS_LOCK: &str = "keeps a lock";
 
 /// How the Go program crashed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -172,7 +172,7 @@ impl GoOutput {
             self.is_skipped = true;
         } else if text.contains("--- FAIL: Test") {
             self.has_failed = true;
-        } else if !self.has_failed && says_line_of_test(text) {
+        } else if !self.has_failed && is_test_log_line(text) {
             self.reason = Some(short(text));
         } else if let Some(error) = text.strip_prefix("Error:")
             && let Some(place) = self
@@ -325,7 +325,7 @@ impl GoOutput {
 
     /// Whether the harness aborted the test by panicking, as TinyKV's does after a `request
     /// timeout`.
-    pub(crate) const fn gives_up(&self) -> bool {
+    pub(crate) const fn is_aborted(&self) -> bool {
         matches!(self.gives_up, Some(true))
     }
 
@@ -364,7 +364,7 @@ fn is_lock_helper(function: &str) -> bool {
 }
 
 /// Whether this line came from `t.Fatalf` or `t.Errorf`: `config.go:609: failed to …`.
-fn says_line_of_test(text: &str) -> bool {
+fn is_test_log_line(text: &str) -> bool {
     let place = text.split_once(".go:").and_then(|(file, rest)| {
         let (number, _) = rest.split_once(": ")?;
         Some((file, number))
@@ -469,20 +469,20 @@ mod tests {
             "tinykv/kv/test_raftstore.(*Cluster).Request(0xc0)\n\t/home/a/cluster.go:83\n";
         let runner = "testing.tRunner(0xc0)\n\t/go/testing.go:2036\n";
         let panic = "panic: request timeout\n\ngoroutine 7 [running]:\n".to_owned();
-        assert!(read(&(panic.clone() + request + runner)).gives_up());
+        assert!(read(&(panic.clone() + request + runner)).is_aborted());
         let student = "raft.(*Raft).Step(0xc0)\n\t/home/a/raft.go:9\n";
-        assert!(!read(&(panic.clone() + student + request + runner)).gives_up());
+        assert!(!read(&(panic.clone() + student + request + runner)).is_aborted());
         let recovered = "testing.tRunner.func1.2({0x1, 0x2})\n\t/go/testing.go:1872\n";
-        assert!(!read(&(panic.clone() + recovered + student + request + runner)).gives_up());
+        assert!(!read(&(panic.clone() + recovered + student + request + runner)).is_aborted());
         let (lab, other) = ("raft.one(0xc0)\n", "\ngoroutine 9 [sleep]:\n");
-        assert!(read(&(panic.clone() + lab + runner)).gives_up());
-        assert!(!read(&(panic.clone() + lab + other + runner)).gives_up());
+        assert!(read(&(panic.clone() + lab + runner)).is_aborted());
+        assert!(!read(&(panic.clone() + lab + other + runner)).is_aborted());
         // TinyKV clients run in separate goroutines.
-        assert!(read(&(panic.clone() + request)).gives_up());
+        assert!(read(&(panic.clone() + request)).is_aborted());
         let reader = "tinykv/kv/storage.(*RegionIterator).Seek(0xc0)\n";
-        assert!(!read(&(panic.clone() + reader + request + runner)).gives_up());
+        assert!(!read(&(panic.clone() + reader + request + runner)).is_aborted());
         let wrong = panic.replace("request timeout", "len(resp.Responses) != 1");
-        assert!(!read(&(wrong + request + runner)).gives_up());
+        assert!(!read(&(wrong + request + runner)).is_aborted());
     }
 
     #[test]

@@ -2,10 +2,10 @@
 
 use trace::{Code, Line, Timed};
 
-use crate::go_output::{KEEPS_LOCK, Waiting};
+use crate::go_output::{HOLDS_LOCK, Waiting};
 
 /// Interval at which the kit polls all locks, in microseconds.
-const LOOK_US: u64 = 20_000_000;
+const POLL_INTERVAL_US: u64 = 20_000_000;
 /// A server has few locks, and a test has few servers.
 const HOLDERS_MAX: usize = 16;
 
@@ -35,7 +35,7 @@ impl Holder {
     /// without unlocking.
     fn places(self) -> impl Iterator<Item = Waiting> {
         let keeps = Waiting {
-            state: KEEPS_LOCK.to_owned(),
+            state: HOLDS_LOCK.to_owned(),
             code: self.locked,
             count: 1,
             is_test: false,
@@ -58,7 +58,7 @@ impl Holders {
         let (us, Line::LockHeld { goroutine, causes }) = (timed.us, &timed.line) else {
             return;
         };
-        if us > self.us.saturating_add(LOOK_US / 2) {
+        if us > self.us.saturating_add(POLL_INTERVAL_US / 2) {
             (self.us, self.all) = (us, Vec::new());
         }
         if self.all.len() < HOLDERS_MAX {
@@ -80,7 +80,10 @@ impl Holders {
     /// last poll did not report has been released.
     pub(crate) fn places(self, end_us: u64) -> impl Iterator<Item = Waiting> {
         // A test can end just before the next poll.
-        let is_kept = end_us <= self.us.saturating_add(LOOK_US + LOOK_US / 10);
+        let is_kept = end_us
+            <= self
+                .us
+                .saturating_add(POLL_INTERVAL_US + POLL_INTERVAL_US / 10);
         let all = self.all.into_iter().filter(move |_| is_kept);
         all.flat_map(Holder::places)
     }

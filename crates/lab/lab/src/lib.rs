@@ -40,6 +40,6 @@ pub use self::run::{Observer, RunResult, SLICE_US};
 pub use self::saved::{RUN_MAGIC, SavedRun, UnreadableRun};
 pub use self::schedule::Schedule;
 pub use self::search::{Bug, BugTest, Progress, Search, TestCount};
-pub use self::stores::{DiskHistory, DiskRow, LifeChange, Operation, OperationEnd, StoreHistory};
+pub use self::stores::{DiskHistory, DiskRow, Operation, OperationEnd, StatusChange, StoreHistory};
 pub use self::verdict::Verdict;
 pub use trace::Outcome;

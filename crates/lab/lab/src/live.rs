@@ -4,7 +4,7 @@
 //! A run is determined by its starting point and its timestamped orders, so rewinding is
 //! implemented by replaying from the start.
 
-use log_check::trace::{BrokenRule, Judge};
+use log_check::trace::{BrokenRule, TraceChecker};
 use serde::{Deserialize, Serialize};
 use trace::{Line, OperationStep};
 use wasi_host::{End, Settings};
@@ -144,7 +144,7 @@ pub struct Live<M> {
 /// The state of the current run.
 #[derive(Debug, Default)]
 struct Run {
-    judge: Judge,
+    judge: TraceChecker,
     /// Output not yet returned by `take_lines`.
     lines: Vec<u8>,
     /// Total output so far, in bytes and in lines.
@@ -187,7 +187,7 @@ impl<M: Machine> Live<M> {
 
     /// Rewinds to `to_us` by restarting the run. Call [`Live::step`] to advance to that time.
     /// Earlier orders are replayed at their original times, and later ones are discarded.
-    pub fn go_back(&mut self, to_us: u64) {
+    pub fn rewind(&mut self, to_us: u64) {
         self.orders.retain(|(at, _)| *at <= to_us);
         if let Begin::Test { us, .. } = &mut self.begin {
             *us = to_us.min(*us);
@@ -221,7 +221,7 @@ impl<M: Machine> Live<M> {
 
     /// Whether the user has taken over the servers from the test.
     #[must_use]
-    pub const fn is_ours(&self) -> bool {
+    pub const fn is_taken_over(&self) -> bool {
         self.run.is_ours
     }
 
@@ -292,11 +292,11 @@ impl<M: Machine> Live<M> {
         if !self.run.is_ours && self.now_us() >= us {
             self.run.is_ours = true;
             if self.program.is_tinykv() {
-                self.run.judge.judge_answers();
+                self.run.judge.check_history();
             }
             // A violation from before the takeover does not stop the session.
             self.run.is_judged = !self.run.judge.is_broken();
-            self.tell("take-over");
+            self.send_lines("take-over");
         }
     }
 
@@ -309,11 +309,11 @@ impl<M: Machine> Live<M> {
         {
             let lines = order.lines(self.run.is_up.len());
             self.given += 1;
-            self.tell(&lines);
+            self.send_lines(&lines);
         }
     }
 
-    fn tell(&mut self, lines: &str) {
+    fn send_lines(&mut self, lines: &str) {
         let end = self.machine.order(lines);
         self.end(end.as_ref());
     }
@@ -345,7 +345,7 @@ impl<M: Machine> Live<M> {
         {
             self.run.is_judged = false;
             let rule = self.run.judge.outcome().broken.map(|mut rule| {
-                rule.name_code(&files_of(&self.program));
+                rule.resolve_locations(&files_of(&self.program));
                 Box::new(rule)
             });
             self.run.stopped = rule.map(|rule| Stopped::Broken { line, rule });
@@ -368,7 +368,7 @@ impl Run {
         if let Some((_, Line::Operation { step, .. })) = &event
             && matches!(step, OperationStep::End { .. })
         {
-            self.judge.judge_answers();
+            self.judge.check_history();
         }
         if self.broken_at.is_none() && self.judge.is_broken() {
             self.broken_at = Some(self.count);

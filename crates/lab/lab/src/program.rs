@@ -10,7 +10,7 @@ const KIT: u32 = 1;
 /// The test that the kit adds to TinyKV's tests.
 const POWER_TEST: &str = "TestPowerFails";
 /// Course-provided files in the student's directory. Bugs are never attributed to them.
-const OF_COURSE: [&str; 3] = ["config.go", "persister.go", "util.go"];
+const COURSE_FILES: [&str; 3] = ["config.go", "persister.go", "util.go"];
 
 /// A student's directory, as packaged by the kit.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
@@ -69,7 +69,7 @@ impl Program {
     #[must_use]
     pub fn is_own(&self, file: &str) -> bool {
         let is_there = self.files.iter().any(|own| own.name == file);
-        is_there && !file.ends_with("_test.go") && !OF_COURSE.contains(&file)
+        is_there && !file.ends_with("_test.go") && !COURSE_FILES.contains(&file)
     }
 
     /// Whether a stack frame for `function` can belong to the student's `file`. The name alone is

@@ -1,6 +1,6 @@
 //! Derives the result of a run from its output.
 
-use log_check::trace::{BrokenRule, Judge, TestActions};
+use log_check::trace::{BrokenRule, TestActions, TraceChecker};
 use serde::{Deserialize, Serialize};
 use trace::{Line, Timed};
 use types::codec;
@@ -46,7 +46,7 @@ pub struct RunResult {
 pub struct Observer<'a> {
     program: &'a Program,
     schedule: Schedule,
-    judge: Judge,
+    judge: TraceChecker,
     go: GoOutput,
     flood: FloodGauge,
     actions: TestActions,
@@ -63,7 +63,7 @@ impl<'a> Observer<'a> {
         Self {
             program,
             schedule,
-            judge: Judge::new(),
+            judge: TraceChecker::new(),
             go: GoOutput::default(),
             flood: FloodGauge::default(),
             actions: TestActions::default(),
@@ -95,7 +95,7 @@ impl<'a> Observer<'a> {
 
     /// Whether the run should be aborted early because of a request flood.
     #[must_use]
-    pub fn is_enough(&self) -> bool {
+    pub fn should_abort(&self) -> bool {
         self.flood.call().is_some()
     }
 
@@ -104,17 +104,19 @@ impl<'a> Observer<'a> {
     pub fn finish(self, end: &End, virtual_ms: u64) -> RunResult {
         let has_passed = *end == End::Exit(0) && self.go.has_passed();
         let has_failed = !(has_passed || *end == End::Exit(0) && self.go.is_skipped());
-        let has_exited = matches!(end, End::Exit(_)) && !self.is_enough();
+        let has_exited = matches!(end, End::Exit(_)) && !self.should_abort();
         let reason = self.go.reason(has_exited).filter(|_| !has_passed);
         let mut verdict = self.judge.finish();
         verdict.standstill = verdict.standstill.filter(|_| has_failed);
         let (broken, standstill) = (&mut verdict.broken, &mut verdict.standstill);
         if broken.is_some() || standstill.is_some() {
             let files = files_of(self.program);
-            broken.iter_mut().for_each(|rule| rule.name_code(&files));
+            broken
+                .iter_mut()
+                .for_each(|rule| rule.resolve_locations(&files));
             standstill
                 .iter_mut()
-                .for_each(|still| still.name_code(&files));
+                .for_each(|still| still.resolve_locations(&files));
         }
         let by_end = match end {
             End::MemoryFull => Some(Cause::MemoryFull),
@@ -130,9 +132,9 @@ impl<'a> Observer<'a> {
             End::Exit(_) => None,
         };
         // After a panic, Go exits with a trap. The printed output is more informative.
-        let gives_up = self.go.gives_up();
+        let is_aborted = self.go.is_aborted();
         let crash = self.go.into_crash(virtual_ms.saturating_mul(1_000));
-        let fell = crash.map(Cause::Crash).or(by_end).filter(|_| !gives_up);
+        let fell = crash.map(Cause::Crash).or(by_end).filter(|_| !is_aborted);
         let is_only_slow = self.schedule.has_delays()
             && (self.answered_ms).is_some_and(|ms| virtual_ms < ms + PROGRESS_MS);
         let fell = fell.filter(|cause| !(is_only_slow && is_timeout(cause)));
@@ -190,7 +192,7 @@ fn is_stack_full(message: &str) -> bool {
 impl RunResult {
     /// The result of a run that hung and had to be terminated.
     #[must_use]
-    pub const fn of_hanging(schedule: Schedule, virtual_ms: u64) -> Self {
+    pub const fn hung(schedule: Schedule, virtual_ms: u64) -> Self {
         Self {
             schedule,
             has_passed: false,

@@ -75,7 +75,7 @@ mod tests {
 
     #[test]
     fn saved_run_omits_output_unless_requested() {
-        let mut result = RunResult::of_hanging(Schedule { test: 3, number: 2 }, 500);
+        let mut result = RunResult::hung(Schedule { test: 3, number: 2 }, 500);
         result.lines = b"=== RUN TestA\n{\"us\":5,\"kill\":1}\nmy secret\n".to_vec();
         result.reason = Some("my secret".to_owned());
         let run = SavedRun {

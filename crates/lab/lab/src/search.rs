@@ -271,7 +271,7 @@ impl Search {
     }
 
     /// Requeues an abandoned run, for example after its worker was terminated.
-    pub fn give_back(&mut self, schedule: Schedule) {
+    pub fn requeue(&mut self, schedule: Schedule) {
         if let Some(test) = self.tests.get_mut(usize::from(schedule.test)) {
             test.running = test.running.saturating_sub(1);
             self.again.push_front(schedule);
@@ -388,7 +388,7 @@ mod tests {
         RunResult {
             has_passed: cause.is_none(),
             cause,
-            ..RunResult::of_hanging(schedule, 1_000)
+            ..RunResult::hung(schedule, 1_000)
         }
     }
 
@@ -468,7 +468,7 @@ mod tests {
         different.sort_unstable();
         different.dedup();
         assert_eq!(different.len(), 6);
-        search.give_back(runs[2]);
+        search.requeue(runs[2]);
         assert_eq!(search.next_run(), Some(runs[2]));
     }
 

@@ -10,7 +10,7 @@ pub use self::disks::{DiskHistory, DiskRow};
 
 /// A store starts or stops.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct LifeChange {
+pub struct StatusChange {
     /// When, in virtual microseconds.
     pub us: u64,
     /// The store ID.
@@ -49,7 +49,7 @@ pub struct OperationEnd {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct StoreHistory {
     /// In chronological order. Empty unless this is a TinyKV run.
-    pub lives: Vec<LifeChange>,
+    pub lives: Vec<StatusChange>,
     /// Ordered by start time.
     pub operations: Vec<Operation>,
 }
@@ -59,7 +59,9 @@ impl StoreHistory {
     pub fn take(&mut self, timed: &Timed<'_>) {
         let us = timed.us;
         match timed.line {
-            Line::StoreStatus { store, is_up } => self.lives.push(LifeChange { us, store, is_up }),
+            Line::StoreStatus { store, is_up } => {
+                self.lives.push(StatusChange { us, store, is_up });
+            }
             Line::Operation { number, ref step } if number > 0 => self.step(number - 1, us, step),
             _ => {}
         }

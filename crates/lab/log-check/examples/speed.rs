@@ -22,7 +22,7 @@ fn state_line(nth: usize) -> String {
 }
 
 /// Generates free-form debug output, which the checker ignores.
-fn words(nth: usize) -> String {
+fn debug_output(nth: usize) -> String {
     let (id, term) = (nth % 3, nth / 1_000 + 1);
     format!("{nth:06} LOG1 S{id} appended entries {nth} up to {nth} from S{id}, term {term}\n")
 }
@@ -53,5 +53,5 @@ fn measure(name: &str, line: fn(usize) -> String) {
 
 fn main() {
     measure("state lines", state_line);
-    measure("free text", words);
+    measure("free text", debug_output);
 }

@@ -189,7 +189,7 @@ mod tests {
     }
 
     #[test]
-    fn a_start_tells_what_the_disk_held() {
+    fn start_line_reports_persisted_state() {
         let line = "raft: newRaft 8a1f00000000000c [peers: [], term: 5, commit: 7, applied: 0, \
             lastindex: 9, lastterm: 5]";
         let claim = read(line.as_bytes()).expect("a start");

@@ -191,7 +191,7 @@ impl Broken {
     }
 
     /// Returns 0 for a violation that is harmful by itself. Higher values are less severe.
-    pub(crate) const fn mildness(self) -> u8 {
+    pub(crate) const fn severity_rank(self) -> u8 {
         match self {
             // The index is only temporarily wrong.
             Self::CommitFell { .. } | Self::CommitBeyondLog { .. } => 1,
@@ -204,7 +204,7 @@ impl Broken {
 
     /// Whether the violation depends on log indexes, which are unreliable if the implementation
     /// renumbers entries after a snapshot.
-    pub(crate) const fn rests_on_indexes(self) -> bool {
+    pub(crate) const fn depends_on_indexes(self) -> bool {
         matches!(
             self,
             Self::LeaderChangedLog { .. }

@@ -14,11 +14,11 @@
 #![deny(clippy::float_arithmetic)]
 
 mod answer;
+mod checker;
 mod claim;
 mod core_line;
 mod describe;
 mod finding;
-mod judge;
 mod logged_run;
 mod place;
 mod report;
@@ -77,7 +77,7 @@ pub struct LogCheck {
     /// Occurrence counts of unknown state line fields, which may be typos.
     unknown: SortedMap<Box<[u8]>, u64>,
     /// The trace checker, or `None` if the log contains no raftkit trace.
-    trace: Option<Box<trace::Judge>>,
+    trace: Option<Box<trace::TraceChecker>>,
 }
 
 impl LogCheck {
@@ -142,7 +142,7 @@ impl LogCheck {
                 self.test(place, text);
             }
         } else if text.contains(&0x1b) {
-            self.plain_line(place, &without_colours(text));
+            self.plain_line(place, &strip_ansi(text));
         } else {
             self.plain_line(place, text);
         }
@@ -207,7 +207,7 @@ impl LogCheck {
 }
 
 /// Strips ANSI color codes.
-fn without_colours(text: &[u8]) -> Vec<u8> {
+fn strip_ansi(text: &[u8]) -> Vec<u8> {
     let mut plain = Vec::with_capacity(text.len());
     let mut bytes = text.iter().copied().peekable();
     while let Some(byte) = bytes.next() {

@@ -6,8 +6,8 @@ use i18n::Message;
 use serde::{Deserialize, Serialize};
 use trace::Log;
 
+use crate::checker::{Axis, Group, StateChange};
 use crate::finding::Finding;
-use crate::judge::{Axis, Group, StateChange};
 use crate::report::{Proof, Quote};
 
 /// Maximum number of servers that the stage can display.

@@ -5,9 +5,9 @@ use serde::{Deserialize, Serialize};
 use symptoms::Demo;
 use types::{codec, verdict::Invariant};
 
+use crate::checker::{Ambiguity, Counts, Group, Progress};
 use crate::describe::message;
 use crate::finding::{Finding, Grade};
-use crate::judge::{Counts, Doubt, Group, Progress};
 use crate::logged_run::LoggedRun;
 use crate::place::Place;
 use crate::run::Run;
@@ -18,7 +18,7 @@ const QUOTE_MAX: usize = 400;
 /// Maximum lines shown per section.
 const SECTION_MAX: usize = 40;
 /// Maximum items in short lists, such as additional findings.
-const FEW: usize = 8;
+const SHORT_LIST_MAX: usize = 8;
 
 /// The verdict on a log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -123,7 +123,7 @@ impl LogCheck {
         if let Some(run) = nth.map(|nth| runs[nth]) {
             writer.after(run, found);
             writer.stopped(run);
-            writer.judged(run);
+            writer.add_coverage(run);
         }
         writer.tests(&runs, &findings);
         writer.remarks(&runs);
@@ -141,7 +141,7 @@ impl LogCheck {
         }
     }
 
-    fn report_on_trace(&self, judge: &trace::Judge) -> Report {
+    fn report_on_trace(&self, judge: &trace::TraceChecker) -> Report {
         let outcome = judge.outcome();
         let (servers, terms) = judge.size();
         let values = [
@@ -241,14 +241,14 @@ struct Found<'a> {
     finding: Finding,
 }
 
-fn is_judged(run: &Run, group: &Group) -> bool {
+fn is_checked(run: &Run, group: &Group) -> bool {
     let counts = group.counts;
     run.doubt(group).is_none() && counts.votes + counts.wins + counts.logs + counts.sums > 0
 }
 
 /// Returns the groups in a run that were actually checked.
-fn judged_groups(run: &Run) -> impl Iterator<Item = &Group> {
-    run.groups().filter(|group| is_judged(run, group))
+fn checked_groups(run: &Run) -> impl Iterator<Item = &Group> {
+    run.groups().filter(|group| is_checked(run, group))
 }
 
 /// Truncates a line to `most` characters and replaces control characters with spaces.
@@ -312,7 +312,7 @@ impl Writer<'_> {
 
     fn verdict(&self, runs: &[&Run], found: Option<&Found<'_>>) -> (Verdict, Message) {
         let plain = |verdict, key: &'static str| (verdict, Message::new(key));
-        let groups = || runs.iter().flat_map(|run| judged_groups(run));
+        let groups = || runs.iter().flat_map(|run| checked_groups(run));
         match found.map(|found| found.finding.grade) {
             Some(Grade::Broken) => plain(Verdict::Broken(Grade::Broken), "report-violation"),
             Some(grade) => plain(Verdict::Broken(grade), "report-possible-violation"),
@@ -326,7 +326,7 @@ impl Writer<'_> {
                 let sum = |of: fn(&Group) -> u64| groups().map(of).sum::<u64>();
                 let judged = runs
                     .iter()
-                    .filter(|run| judged_groups(run).next().is_some());
+                    .filter(|run| checked_groups(run).next().is_some());
                 let tests = judged.count() as u64;
                 let values = [
                     ("report-test-count", if tests > 1 { tests } else { 0 }),
@@ -378,7 +378,7 @@ impl Writer<'_> {
                 continue;
             }
             kinds.push(kind);
-            if kinds.len() > 1 && lines.len() < FEW {
+            if kinds.len() > 1 && lines.len() < SHORT_LIST_MAX {
                 let line = found.finding.places.1.line.to_string();
                 lines.push(message!("report-at-line", line, text = found.title()));
             }
@@ -425,7 +425,7 @@ impl Writer<'_> {
         {
             lines.push(message!("report-no-leader", seconds = seconds(us)));
         }
-        for (id, last) in group.progress.behind().take(FEW) {
+        for (id, last) in group.progress.behind().take(SHORT_LIST_MAX) {
             lines.push(message!(
                 "report-behind",
                 server = server(group, id),
@@ -436,11 +436,11 @@ impl Writer<'_> {
     }
 
     /// Adds sections that list what was and was not checked in a run.
-    fn judged(&mut self, run: &Run) {
+    fn add_coverage(&mut self, run: &Run) {
         let (mut judged, mut not) = (Vec::new(), Vec::new());
         let groups: Vec<&Group> = run.groups().collect();
         for group in &groups {
-            if not.len() >= FEW {
+            if not.len() >= SHORT_LIST_MAX {
                 break;
             }
             if let Some(doubt) = run.doubt(group) {
@@ -493,9 +493,9 @@ impl Writer<'_> {
         self.section("report-not-checked", not);
     }
 
-    fn doubt(doubt: Doubt, group: &Group) -> Message {
+    fn doubt(doubt: Ambiguity, group: &Group) -> Message {
         match doubt {
-            Doubt::TermFell {
+            Ambiguity::TermFell {
                 server: id,
                 from,
                 to,
@@ -505,11 +505,11 @@ impl Writer<'_> {
                 from,
                 to
             ),
-            Doubt::SameName { server: id } => {
+            Ambiguity::SameName { server: id } => {
                 message!("report-ambiguous-name", server = server(group, id))
             }
-            Doubt::SeveralGroups => message!("report-ambiguous-groups"),
-            Doubt::SeveralTests => message!("report-ambiguous-tests"),
+            Ambiguity::SeveralGroups => message!("report-ambiguous-groups"),
+            Ambiguity::SeveralTests => message!("report-ambiguous-tests"),
         }
     }
 
@@ -527,7 +527,7 @@ impl Writer<'_> {
             let ours = match found.first() {
                 Some(found) => found.title(),
                 None if run.has_passed() == Some(false) => message!("report-unexplained"),
-                None if is_open(run) || judged_groups(run).next().is_none() => {
+                None if is_open(run) || checked_groups(run).next().is_none() => {
                     message!("report-unchecked")
                 }
                 None => message!("report-no-finding"),

@@ -4,8 +4,8 @@
 use trace::hash;
 use types::sorted::SortedMap;
 
+use crate::checker::{Ambiguity, Group, OldIncarnation};
 use crate::claim::Claim;
-use crate::judge::{Doubt, Group, OldIncarnation};
 use crate::place::Place;
 use crate::tester::TestLine;
 
@@ -50,11 +50,11 @@ impl Run {
     }
 
     /// Returns the reason why a group cannot be checked, if any.
-    pub(crate) fn doubt(&self, group: &Group) -> Option<Doubt> {
+    pub(crate) fn doubt(&self, group: &Group) -> Option<Ambiguity> {
         let has_several = group.name.is_empty() && has_several_groups(&self.name);
         let doubt = match (self.is_mixed, has_several) {
-            (true, _) => Some(Doubt::SeveralTests),
-            (_, true) => Some(Doubt::SeveralGroups),
+            (true, _) => Some(Ambiguity::SeveralTests),
+            (_, true) => Some(Ambiguity::SeveralGroups),
             _ => None,
         };
         doubt.or(group.doubt)
@@ -127,7 +127,7 @@ impl Runs {
             return false;
         };
         // If the old server still receives messages, the earlier test is still running.
-        self.now.is_mixed |= old.hears(claim, false) && self.now.has_servers();
+        self.now.is_mixed |= old.still_receives(claim, false) && self.now.has_servers();
         true
     }
 

@@ -30,7 +30,7 @@ pub struct TermSpan {
 impl Log {
     /// Whether the event included a valid log.
     #[must_use]
-    pub fn is_told(&self) -> bool {
+    pub fn is_known(&self) -> bool {
         !self.terms.is_empty()
     }
 
@@ -164,8 +164,8 @@ mod tests {
 
     #[test]
     fn check_clears_invalid_logs() {
-        assert!(!log(&[(0, 0), (7, 1)], 3).is_told());
-        assert!(!log(&[(0, 0), (7, 1), (7, 2)], 9).is_told());
-        assert!(!log(&[(u64::MAX, 1)], u64::MAX).is_told());
+        assert!(!log(&[(0, 0), (7, 1)], 3).is_known());
+        assert!(!log(&[(0, 0), (7, 1), (7, 2)], 9).is_known());
+        assert!(!log(&[(u64::MAX, 1)], u64::MAX).is_known());
     }
 }

@@ -183,7 +183,7 @@ impl<'a> Fields<'a> {
 
     /// Whether a response grants the vote or reports success, or `None` if that is ambiguous.
     #[must_use]
-    pub fn says_yes(&self, kind: Kind) -> Option<bool> {
+    pub fn is_success(&self, kind: Kind) -> Option<bool> {
         const NO: [&str; 5] = ["reject", "refuse", "denied", "fail", "conflict"];
         let words: &[&str] = match kind {
             Kind::Vote => &["grant", "vote"],
@@ -240,7 +240,7 @@ mod tests {
 
     #[test]
     fn says_yes_requires_unambiguous_flag() {
-        let yes = |text, kind| fields(text).says_yes(kind);
+        let yes = |text, kind| fields(text).is_success(kind);
         let vote = r#"{"Term":3,"VoteGranted":true}"#;
         assert_eq!(yes(vote, Kind::Vote), Some(true));
         assert_eq!(yes(r#"{"Term":3,"X":false}"#, Kind::Vote), Some(false));

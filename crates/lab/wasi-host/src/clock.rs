@@ -6,12 +6,12 @@ use rand_xoshiro::Xoshiro256PlusPlus;
 
 /// Cost of reading the clock, in nanoseconds. Go reads it on every goroutine switch, so this is
 /// also the cost of a switch.
-const LOOK_NS: u64 = 500;
+const READ_NS: u64 = 500;
 /// Minimum sleep duration. No real machine can sleep for just a few nanoseconds.
 const SLEEP_NS_MIN: u64 = 1_000;
 /// Exclusive upper bound of the random jitter added to each sleep. As on a real machine, two timers
 /// of the same duration do not always fire in the same order.
-const LATE_NS: u64 = 50_000;
+const JITTER_NS: u64 = 50_000;
 /// Maximum time that an idle `sched_yield` takes. Go waits for signals in a loop that yields but
 /// never sleeps.
 const YIELD_NS: u64 = 100_000;
@@ -57,14 +57,14 @@ impl Clock {
     /// start.
     pub fn look(&mut self) -> u64 {
         self.looks += 1;
-        self.pass(LOOK_NS);
+        self.pass(READ_NS);
         self.now_ns
     }
 
     /// Advances the clock by at least `ns`, plus jitter, while all goroutines sleep.
     pub fn sleep(&mut self, ns: u64) {
         self.spin_factor = 0;
-        let late = self.noise.next_u64() % LATE_NS;
+        let late = self.noise.next_u64() % JITTER_NS;
         self.pass(ns.max(SLEEP_NS_MIN).saturating_add(late));
     }
 
@@ -111,7 +111,7 @@ mod tests {
         };
         assert_eq!(wakes(1), wakes(1));
         assert_ne!(wakes(1), wakes(2));
-        let range = 10_000_000..10_000_000 + LATE_NS;
+        let range = 10_000_000..10_000_000 + JITTER_NS;
         assert!(wakes(1).iter().all(|slept| range.contains(slept)));
     }
 

@@ -31,9 +31,9 @@ type Result<T> = std::result::Result<T, FileError>;
 /// File descriptor of the preopened root directory.
 const ROOT: u32 = 3;
 /// Directories that exist initially. The labs' testers expect to find their source directory.
-const FOLDERS: [&[u8]; 3] = [b"", b"tmp", b"src/raft"];
+const INITIAL_DIRS: [&[u8]; 3] = [b"", b"tmp", b"src/raft"];
 /// Capacity of the file system in bytes, including directory entries.
-const SPACE: usize = 64 << 20;
+const CAPACITY: usize = 64 << 20;
 /// Bytes charged per directory entry, in addition to its path.
 const NAME_SIZE: usize = 128;
 /// Maximum path length in bytes.
@@ -43,7 +43,7 @@ const OPEN_MAX: usize = 4_096;
 
 /// WASI `oflags` and, for `APPEND`, `fdflags`.
 const CREATE: u32 = 1;
-const MUST_BE_FOLDER: u32 = 2;
+const MUST_BE_DIR: u32 = 2;
 const MUST_BE_NEW: u32 = 4;
 const TRUNCATE: u32 = 8;
 const APPEND: u32 = 1;
@@ -105,7 +105,7 @@ impl Files {
             newest: 0,
             size: 0,
         };
-        for path in FOLDERS {
+        for path in INITIAL_DIRS {
             // Cannot fail: the file system is empty.
             let _ = files.make(path.to_vec(), true);
         }
@@ -162,7 +162,7 @@ impl Files {
         let has = |flag| flags & flag != 0;
         let node = match self.names.get(&path) {
             Some(_) if has(MUST_BE_NEW) => return Err(FileError::Exists),
-            Some(node) if has(MUST_BE_FOLDER) && !node.is_folder => return Err(FileError::IsFile),
+            Some(node) if has(MUST_BE_DIR) && !node.is_folder => return Err(FileError::IsFile),
             Some(node) if has(TRUNCATE) && node.is_folder => return Err(FileError::IsFolder),
             Some(node) => *node,
             None if has(CREATE) => self.make(path.clone(), false)?,
@@ -180,7 +180,7 @@ impl Files {
 
     pub(crate) fn close(&mut self, file: u32) -> Result<()> {
         let open = self.open.remove(&file).ok_or(FileError::NotOpen)?;
-        self.forget(open.node);
+        self.release(open.node);
         Ok(())
     }
 
@@ -243,7 +243,7 @@ impl Files {
         let bytes = &mut file.ok_or(FileError::IsFolder)?.bytes;
         let size = usize::try_from(size).map_err(|_| FileError::NoSpace)?;
         let others = self.size - bytes.len();
-        if size > SPACE.saturating_sub(others) {
+        if size > CAPACITY.saturating_sub(others) {
             return Err(FileError::NoSpace);
         }
         bytes.resize(size, 0);
@@ -266,7 +266,7 @@ impl Files {
         Ok(open.at)
     }
 
-    pub(crate) fn create_folder(&mut self, path: Vec<u8>) -> Result<()> {
+    pub(crate) fn create_dir(&mut self, path: Vec<u8>) -> Result<()> {
         if self.names.contains_key(&path) {
             return Err(FileError::Exists);
         }
@@ -280,7 +280,7 @@ impl Files {
             (true, false) => return Err(FileError::IsFolder),
             (false, true) => return Err(FileError::IsFile),
             _ if path.is_empty() => return Err(FileError::Invalid),
-            _ if self.below(path).next().is_some() => return Err(FileError::NotEmpty),
+            _ if self.descendants(path).next().is_some() => return Err(FileError::NotEmpty),
             _ => {}
         }
         self.names.remove(path);
@@ -288,7 +288,7 @@ impl Files {
         if let Some(file) = self.files.get_mut(&node.number) {
             file.has_name = false;
         }
-        self.forget(node);
+        self.release(node);
         Ok(())
     }
 
@@ -308,7 +308,10 @@ impl Files {
             self.remove(to, node.is_folder)?;
         }
         self.make_parents(to)?;
-        let inside: Vec<Vec<u8>> = self.below(from).map(|(path, _)| path.clone()).collect();
+        let inside: Vec<Vec<u8>> = self
+            .descendants(from)
+            .map(|(path, _)| path.clone())
+            .collect();
         for old in std::iter::once(from.to_vec()).chain(inside) {
             let mut new = to.to_vec();
             new.extend_from_slice(&old[from.len()..]);
@@ -330,7 +333,7 @@ impl Files {
             0 => 0,
             length => length + 1,
         };
-        let names = self.below(&open.path);
+        let names = self.descendants(&open.path);
         let names = names.map(|(path, node)| (&path[length..], *node));
         let is_next =
             |(name, node): &(&[u8], Node)| u64::from(node.number) > after && !name.contains(&b'/');
@@ -344,7 +347,7 @@ impl Files {
     }
 
     /// Iterates over all descendants of a directory.
-    fn below(&self, folder: &[u8]) -> impl Iterator<Item = (&Vec<u8>, &Node)> {
+    fn descendants(&self, folder: &[u8]) -> impl Iterator<Item = (&Vec<u8>, &Node)> {
         let mut prefix = folder.to_vec();
         if !folder.is_empty() {
             prefix.push(b'/');
@@ -375,7 +378,7 @@ impl Files {
 
     fn add(&mut self, path: Vec<u8>, is_folder: bool) -> Result<Node> {
         let size = self.size + NAME_SIZE + path.len();
-        if size > SPACE {
+        if size > CAPACITY {
             return Err(FileError::NoSpace);
         }
         self.newest = self.newest.checked_add(1).ok_or(FileError::NoSpace)?;
@@ -397,7 +400,7 @@ impl Files {
     }
 
     /// Frees a file if it is unlinked and no longer open.
-    fn forget(&mut self, node: Node) {
+    fn release(&mut self, node: Node) {
         let file = self.files.get(&node.number);
         if let Some(file) = file.filter(|file| !file.has_name)
             && !self.open.values().any(|open| open.node == node)
@@ -447,7 +450,7 @@ mod tests {
     }
 
     fn names(files: &mut Files, folder: &str) -> Vec<String> {
-        let folder = open(files, folder, MUST_BE_FOLDER).expect("a folder");
+        let folder = open(files, folder, MUST_BE_DIR).expect("a folder");
         let names = files.list(folder, 0).expect("names");
         let names = names
             .into_iter()
@@ -508,11 +511,8 @@ mod tests {
     fn only_empty_directories_can_be_removed() {
         let mut files = Files::new();
         save(&mut files, "a/b", "1").expect("a file");
-        assert_eq!(files.create_folder(b"a".to_vec()), Err(FileError::Exists));
-        assert_eq!(
-            files.create_folder(b"a/b/c".to_vec()),
-            Err(FileError::IsFile)
-        );
+        assert_eq!(files.create_dir(b"a".to_vec()), Err(FileError::Exists));
+        assert_eq!(files.create_dir(b"a/b/c".to_vec()), Err(FileError::IsFile));
         assert_eq!(files.remove(b"a", true), Err(FileError::NotEmpty));
         assert_eq!(files.remove(b"a", false), Err(FileError::IsFolder));
         assert_eq!(files.remove(b"a/b", true), Err(FileError::IsFile));
@@ -545,7 +545,7 @@ mod tests {
         );
         assert_eq!(files.set_size(file, 1 << 40), Err(FileError::NoSpace));
         assert_eq!(files.seek(file, i64::MIN, 0), Err(FileError::Invalid));
-        let most = u64::try_from(SPACE - 100_000).expect("a size");
+        let most = u64::try_from(CAPACITY - 100_000).expect("a size");
         files.set_size(file, most).expect("room");
         let other = open(&mut files, "b", CREATE).expect("a file");
         assert_eq!(files.set_size(other, most), Err(FileError::NoSpace));
@@ -555,7 +555,7 @@ mod tests {
         assert_eq!(last, Some(FileError::TooManyOpen));
         let names = (0_u32..).map(|number| [&long[9..], &number.to_le_bytes()].concat());
         let last = names
-            .map(|path| files.create_folder(path))
+            .map(|path| files.create_dir(path))
             .find_map(Result::err);
         assert_eq!(last, Some(FileError::NoSpace));
     }

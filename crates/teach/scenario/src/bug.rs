@@ -28,9 +28,9 @@ use types::{
 use crate::{Condition, RunError, condition::Progress};
 
 /// Default pause between steps, in virtual milliseconds.
-const LOOK_MS: u64 = 2_000;
+const STEP_PAUSE_MS: u64 = 2_000;
 /// Time allowed for a cluster to settle, in virtual milliseconds.
-pub const REST_MS: u64 = 20_000;
+pub const SETTLE_MS: u64 = 20_000;
 /// Time before the first step, in virtual milliseconds.
 const BEGIN_MS: u64 = 2_000;
 /// Time after the last step, in virtual milliseconds. An invariant violation cuts it short.
@@ -38,7 +38,7 @@ const END_MS: u64 = 4_000;
 /// Number of seeds tried when searching for another schedule.
 const SEEDS: u64 = 30;
 /// An alternative schedule must violate the invariant by this time.
-const WITHIN: VirtualTime = VirtualTime::new(10_000 * US_PER_MS);
+const VIOLATION_DEADLINE: VirtualTime = VirtualTime::new(10_000 * US_PER_MS);
 
 /// Runs a demo with or without its bug. The recording ends at the first invariant violation, or
 /// when the bug's effect becomes visible.
@@ -122,7 +122,7 @@ fn carry_out(
     rule_registries: RuleRegistries,
 ) -> (BugRun, Option<Violation>) {
     let mut run = BugRun::of(demo, has_bug, rule_registries);
-    run.run_on(END_MS);
+    run.run_until_effect(END_MS);
     let violation = run.sim.conductor().violation().cloned();
     (run, violation)
 }
@@ -137,7 +137,8 @@ pub fn other_schedule(
 ) -> Option<Demo> {
     let breaks = |demo: &Demo| {
         let (_, violation) = carry_out(demo, true, rule_registries);
-        violation.is_some_and(|one| one.invariant == invariant && one.moment.at <= WITHIN)
+        violation
+            .is_some_and(|one| one.invariant == invariant && one.moment.at <= VIOLATION_DEADLINE)
     };
     let with_seed = |nth| Demo {
         seed: demo.seed.saturating_add(nth) % MAX_SAFE,
@@ -181,7 +182,7 @@ pub struct BugRun {
     pub sim: Simulation<Server>,
     store: StoreId,
     written: u64,
-    /// Seed for random pauses between steps, or `None` to pause for `LOOK_MS`.
+    /// Seed for random pauses between steps, or `None` to pause for `STEP_PAUSE_MS`.
     pauses: Option<u64>,
     /// Conditions under which the bug's effect is visible. Empty until the last step needed to
     /// trigger the bug.
@@ -213,7 +214,7 @@ impl BugRun {
     ///
     /// # Panics
     ///
-    /// Panics if no leader is elected within a further `REST_MS`.
+    /// Panics if no leader is elected within a further `SETTLE_MS`.
     #[must_use]
     pub fn new(
         demo: &Demo,
@@ -250,7 +251,7 @@ impl BugRun {
             sees: Vec::new(),
             progress: Progress::default(),
         };
-        shown.sim.run_until_condition(REST_MS, |sim| {
+        shown.sim.run_until_condition(SETTLE_MS, |sim| {
             leader(&sim.conductor_mut().frame()).is_some()
         });
         let frame = shown.frame();
@@ -349,7 +350,7 @@ impl BugRun {
         for action in actions {
             self.act(action);
         }
-        self.look();
+        self.pause_between_steps();
     }
 
     /// Starts an election on the target store. The leader receives the store's messages, but its
@@ -383,17 +384,17 @@ impl BugRun {
         ]
     }
 
-    fn look(&mut self) {
+    fn pause_between_steps(&mut self) {
         let drawn = |seed| 100 + codec::hash_of(&(seed, self.written)) % 900;
-        let ms = self.pauses.map_or(LOOK_MS, drawn);
+        let ms = self.pauses.map_or(STEP_PAUSE_MS, drawn);
         match self.sees.is_empty() {
             true => self.sim.run_ms(ms),
-            false => self.run_on(ms),
+            false => self.run_until_effect(ms),
         }
     }
 
     /// Runs for up to `ms`, stopping at an invariant violation or when the bug's effect is visible.
-    fn run_on(&mut self, ms: u64) {
+    fn run_until_effect(&mut self, ms: u64) {
         let end = self.sim.conductor().now().plus(ms * US_PER_MS);
         while self.sim.conductor().now() < end && !self.is_over() {
             self.sim.run_ms(5);
@@ -418,7 +419,7 @@ impl BugRun {
         let request = AdminRequest { region, command };
         let store = peer.store;
         self.act(Action::Admin { store, request });
-        for _ in 0..LOOK_MS {
+        for _ in 0..STEP_PAUSE_MS {
             self.sim.run_ms(1);
             let frame = self.frame();
             if frame
@@ -434,6 +435,6 @@ impl BugRun {
                 break;
             }
         }
-        self.look();
+        self.pause_between_steps();
     }
 }

@@ -102,7 +102,7 @@ pub fn check(
             if let Part::Line(Line::Do(instruction)) = part {
                 let name = (*place, nth);
                 let rest = &segment.parts[nth + 1..];
-                if !needed.contains(&name) && !goes_through(run.clone(), rest) {
+                if !needed.contains(&name) && !passes(run.clone(), rest) {
                     needed.insert(name);
                 } else if !needed.contains(&name) {
                     without_effect.insert((name, instruction.text.clone()));
@@ -115,7 +115,9 @@ pub fn check(
                 watch(*place, run.frame());
             }
         }
-        segment.judge(&run.frame()).map_err(|error| vec![error])?;
+        segment
+            .check_invariants(&run.frame())
+            .map_err(|error| vec![error])?;
     }
     without_effect.retain(|(name, _)| !needed.contains(name));
     let errors = without_effect
@@ -129,7 +131,7 @@ pub fn check(
     }
 }
 
-fn goes_through(mut run: Run, parts: &[(Place, Part<'_>)]) -> bool {
+fn passes(mut run: Run, parts: &[(Place, Part<'_>)]) -> bool {
     parts
         .iter()
         .all(|(place, part)| part.carry_out(*place, &mut run).is_ok())
@@ -192,8 +194,8 @@ impl Part<'_> {
 
     fn expects_violation(&self) -> bool {
         match self {
-            Part::Line(Line::Wait(conditions)) => conditions.iter().any(Condition::is_of_violation),
-            Part::Until(conditions) => conditions.iter().any(Condition::is_of_violation),
+            Part::Line(Line::Wait(conditions)) => conditions.iter().any(Condition::tests_violation),
+            Part::Until(conditions) => conditions.iter().any(Condition::tests_violation),
             Part::Line(_) | Part::NotYet(_) | Part::Expect(_) => false,
         }
     }
@@ -201,7 +203,7 @@ impl Part<'_> {
 
 impl Segment<'_> {
     /// Checks the invariants and linearizability, unless a condition expects a violation.
-    fn judge(&self, frame: &Frame) -> Result<(), CheckError> {
+    fn check_invariants(&self, frame: &Frame) -> Result<(), CheckError> {
         if self.parts.iter().any(|(_, part)| part.expects_violation()) {
             return Ok(());
         }

@@ -17,13 +17,13 @@ use types::{
     verdict::{HistoryVerdict, Invariant},
 };
 
-use crate::words::{
-    Bound, Comparison, WordError, compared, duration_ms, groups, link, number, one_of, read_line,
+use crate::parse::{
+    Bound, Comparison, SyntaxError, compared, duration_ms, groups, link, number, one_of, read_line,
     region, store, stores,
 };
 
 /// Timeout for a condition without a `within` clause, in virtual milliseconds.
-pub const LIMIT_MS: u64 = 10_000;
+pub const DEFAULT_TIMEOUT_MS: u64 = 10_000;
 
 /// A predicate that a scenario waits for or asserts.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -124,9 +124,9 @@ const OUTCOMES: [(&str, OperationOutcome); 5] = [
 ];
 
 impl TryFrom<String> for Condition {
-    type Error = WordError;
+    type Error = SyntaxError;
 
-    fn try_from(text: String) -> Result<Self, WordError> {
+    fn try_from(text: String) -> Result<Self, SyntaxError> {
         match parts(&text) {
             Ok((lasts_ms, limit_ms, test)) => Ok(Self {
                 text,
@@ -134,7 +134,7 @@ impl TryFrom<String> for Condition {
                 limit_ms,
                 test,
             }),
-            Err(problem) => Err(WordError {
+            Err(problem) => Err(SyntaxError {
                 line: text,
                 problem,
             }),
@@ -152,7 +152,7 @@ impl<'de> Deserialize<'de> for Condition {
 fn parts(text: &str) -> Result<(u64, u64, Test), String> {
     let (text, limit_ms) = match text.rsplit_once(" within ") {
         Some((text, limit)) => (text, duration_ms(limit)?),
-        None => (text, LIMIT_MS),
+        None => (text, DEFAULT_TIMEOUT_MS),
     };
     let (lasts_ms, text) = match text.strip_prefix("for ") {
         Some(rest) => {
@@ -338,12 +338,12 @@ fn invariants(text: &str) -> Result<Vec<Invariant>, String> {
 impl Condition {
     /// Returns whether the condition tests for an invariant violation.
     #[must_use]
-    pub fn is_of_violation(&self) -> bool {
+    pub fn tests_violation(&self) -> bool {
         self.tests().any(|test| matches!(test, Test::Broken(_)))
     }
 
     /// Returns whether the condition depends on the linearizability checker.
-    pub(crate) fn is_of_history(&self) -> bool {
+    pub(crate) fn tests_linearizability(&self) -> bool {
         let mut tests = self.tests();
         tests
             .any(|test| matches!(test, Test::Broken(all) if all.contains(&Invariant::Linearizable)))
@@ -411,10 +411,10 @@ impl Test {
                 groups.any(|all| all.iter().all(|test| test.holds(frame)))
             }
             Self::Leads(stores, term) => leading().any(|store| {
-                let is_term = term.is_none_or(|term| term.admits(store.term.get()));
+                let is_term = term.is_none_or(|term| term.is_satisfied_by(store.term.get()));
                 is_term && stores.contains(&store.id)
             }),
-            Self::Leaders(wanted) => wanted.admits(count(leading().count())),
+            Self::Leaders(wanted) => wanted.is_satisfied_by(count(leading().count())),
             Self::Campaigns(stores) => running().any(|store| {
                 let asks = matches!(store.role, Role::Candidate | Role::PreCandidate);
                 asks && stores.contains(&store.id)
@@ -430,10 +430,10 @@ impl Test {
             Self::Match(leader, follower, wanted) => of(leader).is_some_and(|leader| {
                 let mut progress = leader.progress.iter();
                 let of_follower = progress.find(|(store, ..)| store == follower);
-                of_follower.is_some_and(|(_, matched, _)| wanted.admits(matched.get()))
+                of_follower.is_some_and(|(_, matched, _)| wanted.is_satisfied_by(matched.get()))
             }),
             Self::Number(field, store, wanted) => {
-                of(store).is_some_and(|store| wanted.admits(field.of(store)))
+                of(store).is_some_and(|store| wanted.is_satisfied_by(field.of(store)))
             }
             Self::Write(value, wanted) => {
                 let wrote = write(frame, value);
@@ -473,11 +473,11 @@ impl Test {
                 let with_peer = frame.stores.iter().filter(|store| store.peer.is_some());
                 is_set(with_peer.map(|store| store.id), *comparison, stores)
             }
-            Self::Regions(wanted) => wanted.admits(count(frame.regions.len())),
+            Self::Regions(wanted) => wanted.is_satisfied_by(count(frame.regions.len())),
             Self::Version(region, wanted) => {
                 let mut regions = frame.regions.iter().map(|one| &one.region);
                 let region = regions.find(|one| one.id == *region);
-                region.is_some_and(|region| wanted.admits(region.epoch.version))
+                region.is_some_and(|region| wanted.is_satisfied_by(region.epoch.version))
             }
             Self::Fetches(store) => frame.messages.iter().any(|message| {
                 let is_snapshot =
@@ -490,7 +490,7 @@ impl Test {
             }),
             Self::Held(wanted) => {
                 let held = frame.messages.iter().filter(|message| is_held(message));
-                wanted.admits(count(held.count()))
+                wanted.is_satisfied_by(count(held.count()))
             }
             Self::Writes(store) => of(store).is_some_and(|store| store.writing.is_some()),
             Self::Broken(invariants) => invariants.iter().any(|one| is_broken(frame, *one)),

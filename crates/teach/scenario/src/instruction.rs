@@ -16,8 +16,8 @@ use types::{
 
 use crate::{
     condition::Condition,
-    words::{
-        WordError, duration_us, groups, link, number, one_of, read_line, region, store, stores,
+    parse::{
+        SyntaxError, duration_us, groups, link, number, one_of, read_line, region, store, stores,
         ways,
     },
 };
@@ -106,13 +106,13 @@ enum Verb {
 }
 
 impl TryFrom<String> for Line {
-    type Error = WordError;
+    type Error = SyntaxError;
 
-    fn try_from(text: String) -> Result<Self, WordError> {
+    fn try_from(text: String) -> Result<Self, SyntaxError> {
         if let Some(time) = text.strip_prefix("run ") {
             return match duration_us(time) {
                 Ok(us) => Ok(Self::Run(us)),
-                Err(problem) => Err(WordError {
+                Err(problem) => Err(SyntaxError {
                     line: text,
                     problem,
                 }),
@@ -125,7 +125,7 @@ impl TryFrom<String> for Line {
                 conditions.collect::<Result<_, _>>().map(Self::Wait)
             }
             Some(Ok(verb)) => Ok(Self::Do(Instruction { text, verb })),
-            Some(Err(problem)) => Err(WordError {
+            Some(Err(problem)) => Err(SyntaxError {
                 line: text,
                 problem,
             }),

@@ -115,7 +115,7 @@ fn locate(chapter: &str, playlist: Option<&str>) -> Result<String, String> {
 mod tests {
     use super::*;
 
-    const ADDRESS: &str = "https://uni.example/ds/week5.toml?v=2/3";
+    const URL: &str = "https://uni.example/ds/week5.toml?v=2/3";
 
     fn refusal(address: Option<&str>, text: Option<&str>) -> String {
         read_for_page(address, text)
@@ -127,7 +127,7 @@ mod tests {
     fn parses_single_language_exercise_with_line_numbers() {
         let text = "caption.zh = '让 S2 当选'\ngoal = 'leads(S2)'\nallow = 'crash restart'\n\
             before = [\n  # campaign S1\n  'campaign S1', 'leads(S1)']\nafter = ['run 1 s']";
-        let Ok(FromLesson::File(file)) = read_for_page(Some(ADDRESS), Some(text)) else {
+        let Ok(FromLesson::File(file)) = read_for_page(Some(URL), Some(text)) else {
             panic!("it is no scenario");
         };
         assert_eq!((&*file.name, &*file.title.en), ("week5.toml", "week5"));
@@ -148,7 +148,7 @@ mod tests {
             "https://other.example/b.toml",
         ];
         let wanted = FromLesson::Playlist(wanted.map(str::to_owned).into());
-        assert_eq!(read_for_page(Some(ADDRESS), Some(text)).ok(), Some(wanted));
+        assert_eq!(read_for_page(Some(URL), Some(text)).ok(), Some(wanted));
     }
 
     #[test]
@@ -165,7 +165,7 @@ mod tests {
                 "line 2: unknown field `goal`",
             ),
         ] {
-            let refusal = refusal(Some(ADDRESS), Some(text));
+            let refusal = refusal(Some(URL), Some(text));
             assert!(
                 refusal.starts_with(&format!("week5.toml, {wanted}")),
                 "{refusal}"
@@ -178,7 +178,7 @@ mod tests {
     #[test]
     fn rejects_missing_html_and_oversized_files() {
         for text in [None, Some("\n<!doctype html>")] {
-            assert!(refusal(Some(ADDRESS), text).contains("could not be loaded"));
+            assert!(refusal(Some(URL), text).contains("could not be loaded"));
         }
         let long = "#".repeat(BYTES_MAX + 1);
         assert!(refusal(None, Some(&long)).contains("at most 256 KB"));

@@ -13,29 +13,29 @@ pub mod bug;
 mod check;
 mod condition;
 pub mod course;
+mod export;
 mod file;
 mod goal;
 mod instruction;
 mod lecture;
+mod parse;
 mod player;
 mod requests;
 mod run;
 mod script;
-mod words;
-mod written;
 
 pub use check::{CheckError, Place, check};
-pub use condition::{Condition, LIMIT_MS, Progress};
+pub use condition::{Condition, DEFAULT_TIMEOUT_MS, Progress};
+pub use export::{line_of, write};
 pub use file::{Changes, LessonStep, ReadError, Scenario, SettingText};
 pub use goal::Goal;
 pub use instruction::{Instruction, Line};
 pub use lecture::read_for_page;
+pub use parse::SyntaxError;
 pub use player::{LessonPlayer, Reaction};
 pub use requests::Requests;
 pub use run::{Run, RunError, run};
 pub use script::{Script, Todo};
-pub use words::WordError;
-pub use written::{line_of, write};
 
 /// The built-in scenes as pairs of ID and file contents, in menu order.
 pub const SCENES: [(&str, &str); 9] = [

@@ -17,8 +17,8 @@ use types::{
 };
 
 use crate::{
-    Changes, LIMIT_MS, LessonStep, Line, Progress, ReadError, Scenario, condition::limit_us,
-    file::line_in_step,
+    Changes, DEFAULT_TIMEOUT_MS, LessonStep, Line, Progress, ReadError, Scenario,
+    condition::limit_us, file::line_in_step,
 };
 
 /// Default playback speed, slow enough to follow messages. In permille of real time.
@@ -29,13 +29,13 @@ const WAITING_SPEED: u32 = 1_000;
 /// are no longer of interest. In virtual microseconds.
 const WATCHED_US: u64 = 400 * US_PER_MS;
 /// Timeout multiplier for lines that run while the reader watches, to allow for late frames.
-const SLACK: u64 = 3;
+const TIMEOUT_FACTOR: u64 = 3;
 /// Number of subsequent steps for which a prediction remains visible.
 const PREDICTION_STEPS: usize = 2;
 
 /// Start of the player's request ID range. The page uses lower IDs, and the page's scripts use IDs
 /// from twice this value.
-const FIRST_ASK: AskId = 0x4000_0000;
+const FIRST_REQUEST_ID: AskId = 0x4000_0000;
 
 /// An output of a [`LessonPlayer`].
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -143,8 +143,8 @@ impl LessonPlayer {
             prediction: None,
             done: (0, Vec::new()),
             renewals: 0,
-            last_ask: FIRST_ASK,
-            last_answer: FIRST_ASK,
+            last_ask: FIRST_REQUEST_ID,
+            last_answer: FIRST_REQUEST_ID,
             speed: None,
         };
         let begin = player.go(step, Then::Read);
@@ -167,7 +167,9 @@ impl LessonPlayer {
                     out.push(Reaction::Refuse(format!("{}, {reason}", self.file.0)));
                 }
             }
-            FromConductor::Acted { ask, .. } if (FIRST_ASK..2 * FIRST_ASK).contains(ask) => {
+            FromConductor::Acted { ask, .. }
+                if (FIRST_REQUEST_ID..2 * FIRST_REQUEST_ID).contains(ask) =>
+            {
                 self.last_answer = *ask;
             }
             FromConductor::Acted { result: Ok(_), .. } => self.reader_acted(&mut out),
@@ -276,7 +278,7 @@ impl LessonPlayer {
         };
         match then {
             _ if !is_there => self.give_up(out),
-            Then::Read => self.let_read(out),
+            Then::Read => self.wait_for_reader(out),
             Then::Do => self.do_it(out),
             Then::Next => self.next(out),
         }
@@ -294,14 +296,14 @@ impl LessonPlayer {
         let setup: Vec<String> = next.setup.iter().map(Line::text).collect();
         self.step += 1;
         if setup.is_empty() {
-            self.let_read(out);
+            self.wait_for_reader(out);
         } else {
             self.prepare(setup, Vec::new(), Then::Read, out);
         }
     }
 
     /// Pauses the cluster and waits for the reader.
-    fn let_read(&mut self, out: &mut Vec<Reaction>) {
+    fn wait_for_reader(&mut self, out: &mut Vec<Reaction>) {
         self.run(None, out);
         // Set the speed now so that messages can be followed if the reader presses Play.
         let speed = ToConductor::Run(Run::Speed(self.watching_speed()));
@@ -390,11 +392,11 @@ impl LessonPlayer {
     fn is_stuck(&mut self, frame: &Frame) -> bool {
         let limit_us = match self.todo.front() {
             Some(Line::Run(_)) | None => return false,
-            Some(Line::Do(_)) => LIMIT_MS * US_PER_MS,
+            Some(Line::Do(_)) => DEFAULT_TIMEOUT_MS * US_PER_MS,
             Some(Line::Wait(conditions)) => limit_us(conditions),
         };
         let since = *self.since.get_or_insert(frame.now);
-        frame.now.since(since) > SLACK * limit_us
+        frame.now.since(since) > TIMEOUT_FACTOR * limit_us
     }
 
     /// Stops a script that cannot complete the step. The reader can retry.
@@ -501,7 +503,7 @@ impl LessonPlayer {
 /// conditions are omitted because that checker catches up on its own.
 fn whole(step: &LessonStep) -> Vec<String> {
     let todo = step.todo.iter().map(Line::text);
-    let until = step.until.iter().filter(|one| !one.is_of_history());
+    let until = step.until.iter().filter(|one| !one.tests_linearizability());
     let until = until.map(|condition| condition.text.as_str());
     let until = until.collect::<Vec<_>>().join("; ");
     todo.chain((!until.is_empty()).then_some(until)).collect()

@@ -18,7 +18,7 @@ use crate::{
 };
 
 /// Maximum interval between condition checks on an idle cluster, in virtual microseconds.
-const LOOK_US: u64 = 50 * US_PER_MS;
+const POLL_INTERVAL_US: u64 = 50 * US_PER_MS;
 
 /// An error while running a scenario.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -193,7 +193,7 @@ impl Run {
                     missing: missing.collect(),
                 });
             }
-            self.sim.advance(now.plus(LOOK_US).min(end));
+            self.sim.advance(now.plus(POLL_INTERVAL_US).min(end));
         }
     }
 

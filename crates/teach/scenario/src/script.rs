@@ -12,7 +12,7 @@ use types::{
 use crate::{Line, Progress, condition::limit_us};
 
 /// Maximum interval between condition checks on an idle cluster, in virtual microseconds.
-const LOOK_US: u64 = 50 * US_PER_MS;
+const POLL_INTERVAL_US: u64 = 50 * US_PER_MS;
 
 /// The remaining lines of a running script.
 #[derive(Debug, Clone)]
@@ -112,7 +112,7 @@ impl Script {
                     if !holds && frame.now >= end {
                         return Err(format!("timed out waiting for {:?}", line.text()));
                     }
-                    (!holds).then(|| frame.now.plus(LOOK_US).min(end))
+                    (!holds).then(|| frame.now.plus(POLL_INTERVAL_US).min(end))
                 }
             };
             if let Some(until) = until.filter(|until| frame.now < *until) {

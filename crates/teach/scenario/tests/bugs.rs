@@ -18,7 +18,7 @@ use cluster::{
 };
 use scenario::{
     Condition,
-    bug::{BugRun, REST_MS, first_difference, leader, other_schedule, record, show},
+    bug::{BugRun, SETTLE_MS, first_difference, leader, other_schedule, record, show},
 };
 use symptoms::{Demo, Library};
 use types::{
@@ -92,11 +92,11 @@ fn visible_effects(run: &mut BugRun) -> BTreeSet<String> {
 }
 
 fn seen(demo: &Demo, has_bug: bool, seed: u64) -> BTreeSet<String> {
-    let mut run = BugRun::new(demo, has_bug, seed, RULE_REGISTRIES, REST_MS);
+    let mut run = BugRun::new(demo, has_bug, seed, RULE_REGISTRIES, SETTLE_MS);
     for step in &demo.steps {
         run.carry_out(*step);
     }
-    run.sim.run_ms(REST_MS);
+    run.sim.run_ms(SETTLE_MS);
     visible_effects(&mut run)
 }
 
@@ -217,7 +217,7 @@ fn last_demo_frame_shows_described_effect() {
 }
 
 /// Samples a frame of the run every 100 virtual milliseconds.
-fn film(demo: &Demo, has_bug: bool) -> Vec<Frame> {
+fn sample_frames(demo: &Demo, has_bug: bool) -> Vec<Frame> {
     let recording = record(demo, has_bug, RULE_REGISTRIES);
     let recording = recording.unwrap_or_else(|error| panic!("{error}"));
     let mut playback = Playback::<Server>::new(recording, RULE_REGISTRIES);
@@ -237,9 +237,9 @@ fn buggy_run_diverges_only_after_injection() {
     let bugs: Vec<&str> = library.demos().collect();
     let found = on_two_threads(bugs, |bug| {
         let demo = library.demo(bug).expect("it was named");
-        let with_bug = std::panic::catch_unwind(|| film(demo, true));
+        let with_bug = std::panic::catch_unwind(|| sample_frames(demo, true));
         assert_eq!(with_bug.is_err(), demo.is_fatal, "{bug}");
-        let difference = first_difference(&with_bug.ok()?, &film(demo, false));
+        let difference = first_difference(&with_bug.ok()?, &sample_frames(demo, false));
         Some((bug, difference.map(|one| one.at.get())))
     });
     let found: Vec<_> = found.into_iter().flatten().collect();

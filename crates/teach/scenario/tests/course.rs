@@ -26,7 +26,7 @@ use types::{
 };
 
 /// Timeout for replicas to converge after all faults are cleared, in virtual milliseconds.
-const PATIENCE_MS: u64 = 20_000;
+const TIMEOUT_MS: u64 = 20_000;
 
 use support::on_two_threads;
 
@@ -157,7 +157,7 @@ fn check(shown: Shown) -> Result<(), String> {
     let end = sim
         .conductor()
         .now()
-        .plus(PATIENCE_MS * types::time::US_PER_MS);
+        .plus(TIMEOUT_MS * types::time::US_PER_MS);
     while !is_agreed(&mut cluster, &stores) {
         if cluster.sim_mut().conductor().now() >= end {
             return Err("the replicas stay different".to_owned());

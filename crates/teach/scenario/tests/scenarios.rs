@@ -24,7 +24,7 @@ use types::{
     time::VirtualTime,
 };
 
-fn folder() -> PathBuf {
+fn scenario_dir() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../www/scenarios")
 }
 
@@ -48,7 +48,9 @@ fn files(folder: &Path) -> Vec<(String, String)> {
 
 fn every_scenario() -> Vec<(String, Scenario)> {
     let folders = [".", "lessons", "../../tests/scenarios"];
-    let files = folders.map(|name| files(&folder().join(name))).concat();
+    let files = folders
+        .map(|name| files(&scenario_dir().join(name)))
+        .concat();
     let read = |(id, text): (String, String)| {
         let scenario = Scenario::read(&id, &text).unwrap_or_else(|error| panic!("{error}"));
         (id, scenario)

@@ -21,7 +21,7 @@ use types::{
 use crate::{attributes, host::Host};
 
 /// Attributes that change neither the run nor its judgement.
-const LOOKS: [&str; 21] = [
+const DISPLAY_ATTRIBUTES: [&str; 21] = [
     "caption", "class", "dir", "embed", "hidden", "id", "lang", "part", "paused", "role", "show",
     "slot", "speed", "src", "style", "symptom", "tabindex", "text", "theme", "title", "until",
 ];
@@ -170,7 +170,7 @@ impl Embed {
                 "lesson" | "step" => return Err(ExerciseError::Lesson),
                 "disks" if value == "real" => return Err(ExerciseError::RealDisks),
                 "disks" => {}
-                name if LOOKS.contains(&name) => {}
+                name if DISPLAY_ATTRIBUTES.contains(&name) => {}
                 name if PREFIXES.iter().any(|prefix| name.starts_with(prefix))
                     && SettingSpec::named(name).is_err() => {}
                 _ => embed.settings.push((name, value)),

@@ -35,7 +35,7 @@ pub fn store_name(cluster: &ClusterName, store: StoreId) -> String {
 
 /// How to request a lock.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum How {
+pub enum LockMode {
     /// Wait indefinitely.
     Wait,
     /// Wait up to this many milliseconds.
@@ -77,7 +77,7 @@ impl Drop for Lock {
 /// Returns [`LockError`] if Web Locks are unsupported or denied, as in an opaque origin.
 pub async fn hold(
     name: &str,
-    how: How,
+    how: LockMode,
     on_stolen: impl FnOnce() + 'static,
 ) -> Result<Option<Lock>, LockError> {
     let refused = |error: &JsValue| LockError {
@@ -124,21 +124,22 @@ fn manager() -> Result<LockManager, LockError> {
     }
 }
 
-fn options(how: How) -> js_sys::Object {
+fn options(how: LockMode) -> js_sys::Object {
     match how {
-        How::Wait => js::object(&[]),
-        How::WaitFor(ms) => {
+        LockMode::Wait => js::object(&[]),
+        LockMode::WaitFor(ms) => {
             let signal = web_sys::AbortSignal::timeout_with_u32(ms);
             js::object(&[("signal", signal.into())])
         }
-        How::IfFree => js::object(&[("ifAvailable", JsValue::TRUE)]),
-        How::Steal => js::object(&[("steal", JsValue::TRUE)]),
+        LockMode::IfFree => js::object(&[("ifAvailable", JsValue::TRUE)]),
+        LockMode::Steal => js::object(&[("steal", JsValue::TRUE)]),
     }
 }
 
-fn gave_up_waiting(how: How, error: &JsValue) -> bool {
+fn gave_up_waiting(how: LockMode, error: &JsValue) -> bool {
     let name = js::error_name(error);
-    matches!(how, How::WaitFor(_)) && matches!(name.as_deref(), Some("TimeoutError" | "AbortError"))
+    matches!(how, LockMode::WaitFor(_))
+        && matches!(name.as_deref(), Some("TimeoutError" | "AbortError"))
 }
 
 /// Creates a promise and returns it with its resolve and reject functions.

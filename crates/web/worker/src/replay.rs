@@ -26,7 +26,7 @@ use crate::{
 };
 
 /// Maximum number of frames in the overview of a recording.
-const FILM_FRAMES: u64 = 400;
+const OVERVIEW_FRAMES: u64 = 400;
 /// Number of events between saves of the checker state. The conductor can drop earlier events.
 const SAVED_AFTER: usize = 2_048;
 /// Interval between progress reports, in real microseconds.
@@ -111,7 +111,7 @@ fn on_message(
                 None => HistoryJudge::new(is_fresh),
             };
         }
-        ToReplay::History(events) => CONDUCTOR.send(&judged(judge, &events)),
+        ToReplay::History(events) => CONDUCTOR.send(&check_history(judge, &events)),
         ToReplay::BusyLoop { ms } => {
             let end = port::real_us() + u64::from(ms) * 1_000;
             while port::real_us() < end {
@@ -122,7 +122,7 @@ fn on_message(
     }
 }
 
-fn judged(judge: &mut HistoryJudge, events: &[HistoryEvent]) -> FromReplay {
+fn check_history(judge: &mut HistoryJudge, events: &[HistoryEvent]) -> FromReplay {
     for event in events {
         judge.take(event);
     }
@@ -160,7 +160,7 @@ fn new_cluster(job: ReplayJob, run: &Playback<Server>) -> Option<Result<NewClust
         }
         _ => return None,
     };
-    Some(new.ok_or_else(nowhere))
+    Some(new.ok_or_else(no_position))
 }
 
 async fn save(new: Result<NewCluster, ReplayError>) -> Result<ReplayResult, ReplayError> {
@@ -262,7 +262,7 @@ fn work(
     match *job {
         ReplayJob::Replay(moment) => {
             go(playback, exactly(moment))?;
-            let end = playback.hashes().ok_or_else(nowhere)?;
+            let end = playback.hashes().ok_or_else(no_position)?;
             Ok(ReplayResult {
                 hashes: Some(hashes(&end)),
                 ..shown(playback, None)
@@ -278,7 +278,7 @@ fn work(
             is_live,
         } => {
             catch_up(playback, is_live)?;
-            let happenings = playback.why(topic, region).map_err(refusal)?;
+            let happenings = playback.why(topic, region).map_err(to_replay_error)?;
             Ok(ReplayResult {
                 happenings,
                 ..ReplayResult::default()
@@ -286,7 +286,7 @@ fn work(
         }
         ReplayJob::Share { is_live } | ReplayJob::Write { is_live } => {
             catch_up(playback, is_live)?;
-            let excerpt = playback.excerpt().ok_or_else(nowhere)?;
+            let excerpt = playback.excerpt().ok_or_else(no_position)?;
             Ok(ReplayResult {
                 link: shared(job, &excerpt),
                 ..ReplayResult::default()
@@ -303,7 +303,7 @@ fn work(
         | ReplayJob::Scenario(_)
         | ReplayJob::Bug { .. }
         | ReplayJob::OtherSchedule { .. }
-        | ReplayJob::Test { .. } => filmed(playback, found),
+        | ReplayJob::Test { .. } => overview_result(playback, found),
         ReplayJob::Compare { ref demo } => Ok(ReplayResult {
             compared: Some(Box::new(compare(demo)?)),
             ..ReplayResult::default()
@@ -316,8 +316,11 @@ fn work(
 }
 
 /// Returns the frames and user actions of the whole run. For a scene, also seeks to its key moment.
-fn filmed(playback: &mut Playback<Server>, found: Findings) -> Result<ReplayResult, ReplayError> {
-    let film = film(playback)?;
+fn overview_result(
+    playback: &mut Playback<Server>,
+    found: Findings,
+) -> Result<ReplayResult, ReplayError> {
+    let film = sample_frames(playback)?;
     let mut frame = None;
     if let Some(moment) = found.moment {
         go(playback, moment)?;
@@ -374,10 +377,10 @@ fn follow(playback: &mut Playback<Server>) -> Result<(), ReplayError> {
 }
 
 fn go(playback: &mut Playback<Server>, goal: Goal) -> Result<(), ReplayError> {
-    playback.go(goal).map_err(refusal)
+    playback.go(goal).map_err(to_replay_error)
 }
 
-fn refusal(error: SeekError) -> ReplayError {
+fn to_replay_error(error: SeekError) -> ReplayError {
     match error {
         SeekError::NoSuchEvent { event } => ReplayError::NoSuchEvent { event },
         SeekError::NotFound { until, is_later } => ReplayError::NotFound { until, is_later },
@@ -387,7 +390,7 @@ fn refusal(error: SeekError) -> ReplayError {
     }
 }
 
-fn nowhere() -> ReplayError {
+fn no_position() -> ReplayError {
     ReplayError::Recording {
         reason: "no point in time was selected".to_owned(),
     }
@@ -421,10 +424,10 @@ fn unsaved(error: &DiskError) -> ReplayError {
     }
 }
 
-/// Samples a frame every 100 virtual milliseconds, or less often to stay near `FILM_FRAMES`.
-fn film(playback: &mut Playback<Server>) -> Result<Vec<Frame>, ReplayError> {
+/// Samples a frame every 100 virtual milliseconds, or less often to stay near `OVERVIEW_FRAMES`.
+fn sample_frames(playback: &mut Playback<Server>) -> Result<Vec<Frame>, ReplayError> {
     let (begin, end) = playback.span();
-    let apart = (end.since(begin) / FILM_FRAMES).max(100_000);
+    let apart = (end.since(begin) / OVERVIEW_FRAMES).max(100_000);
     let mut film = Vec::new();
     let mut now = begin;
     loop {
@@ -444,14 +447,14 @@ fn film(playback: &mut Playback<Server>) -> Result<Vec<Frame>, ReplayError> {
 
 /// Runs a demo with and without its bug and finds the first difference.
 fn compare(demo: &Demo) -> Result<Compared, ReplayError> {
-    let film = |has_bug| {
+    let sample = |has_bug| {
         let run = scenario::bug::record(demo, has_bug, RULE_REGISTRIES);
         let recording = run.map_err(|error| ReplayError::Prepared {
             reason: error.to_string(),
         })?;
-        film(&mut Playback::new(recording, RULE_REGISTRIES))
+        sample_frames(&mut Playback::new(recording, RULE_REGISTRIES))
     };
-    let (with_bug, without) = (film(true)?, film(false)?);
+    let (with_bug, without) = (sample(true)?, sample(false)?);
     Ok(Compared {
         difference: scenario::bug::first_difference(&with_bug, &without),
         films: [with_bug, without],
@@ -474,7 +477,7 @@ fn answer_query(playback: &Playback<Server>, query: Query) -> Result<Answer, Que
         Query::Hashes => {
             let end = playback.hashes();
             let end = end.ok_or_else(|| QueryError::Disk {
-                reason: nowhere().to_string(),
+                reason: no_position().to_string(),
             })?;
             Ok(Answer::Hashes(hashes(&end)))
         }

@@ -105,7 +105,7 @@ impl StoreWorker {
     }
 
     async fn open_database(&self, name: String, may_create: bool) -> Result<DiskImage, Stop> {
-        let mut patience = Patience::default();
+        let mut patience = Backoff::default();
         loop {
             match try_open(&name, may_create).await {
                 Ok((disk, lock, image)) => {
@@ -148,13 +148,13 @@ impl StoreWorker {
             && self.disk.borrow().is_some()
         {
             self.queue.borrow_mut().push_back(write);
-            self.write_out();
+            self.flush_queue();
         }
     }
 
     /// Applies the queued writes in order, one transaction at a time. A write that is being retried
     /// blocks all later ones.
-    fn write_out(self: &Rc<Self>) {
+    fn flush_queue(self: &Rc<Self>) {
         let disk = self.disk.borrow().clone();
         let Some(disk) = disk else { return };
         if self.writing.replace(true) {
@@ -163,7 +163,7 @@ impl StoreWorker {
         let worker = Rc::clone(self);
         spawn_local(async move {
             while let Some(write) = worker.next_write() {
-                worker.wait_for_room().await;
+                worker.wait_for_space().await;
                 match disk.write(&write).await {
                     Ok(()) => CONDUCTOR.send(&FromStore::Durable(write.cycle)),
                     Err(stop) => {
@@ -178,7 +178,7 @@ impl StoreWorker {
     }
 
     /// Blocks while the disk-full fault is active, as if browser storage were exhausted.
-    async fn wait_for_room(&self) {
+    async fn wait_for_space(&self) {
         if self.is_full.get() {
             let reason = "this disk was filled on purpose".to_owned();
             CONDUCTOR.send(&FromStore::DiskRefused { reason });
@@ -236,7 +236,7 @@ impl OpenDisk {
     ///
     /// Returns the stop reason if the disk was modified externally.
     async fn write(&self, write: &DiskWrite) -> Result<(), Stop> {
-        let mut patience = Patience::default();
+        let mut patience = Backoff::default();
         loop {
             let disk = Rc::clone(&self.disk.borrow());
             let Err(error) = disk.write(write).await else {
@@ -277,12 +277,12 @@ fn last_cycle(image: &DiskImage) -> Result<Cycle, DiskError> {
 
 /// Exponential backoff for disk errors.
 #[derive(Default)]
-struct Patience {
+struct Backoff {
     ms: u32,
     told: String,
 }
 
-impl Patience {
+impl Backoff {
     /// Reports the error to the conductor unless it is a repeat, then sleeps.
     ///
     /// # Errors

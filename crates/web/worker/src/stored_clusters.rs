@@ -18,7 +18,7 @@ use wasm_bindgen_futures::JsFuture;
 use crate::{
     conductor::{Chunk, ClusterDb},
     disk::{Database, Disk, DiskError, Existing},
-    locks::{self, How, Lock},
+    locks::{self, Lock, LockMode},
 };
 
 /// The status of store disks that have no saved cluster.
@@ -41,7 +41,7 @@ pub(crate) async fn leftovers(
     Ok(match Database::existing().await {
         Existing::Unknown => Leftovers::Forgotten,
         Existing::Names(names) if !has_disks(cluster, &names) => Leftovers::None,
-        Existing::Names(_) if db.has_forgotten().await? => Leftovers::Forgotten,
+        Existing::Names(_) if db.has_tombstone().await? => Leftovers::Forgotten,
         Existing::Names(_) => Leftovers::Orphans,
     })
 }
@@ -86,7 +86,7 @@ pub(crate) async fn claim_new<F: FnOnce() + 'static>(
             reason: error.to_string(),
         })?;
         let name = locks::cluster_name(&cluster);
-        if let Some(lock) = locks::hold(&name, How::IfFree, on_stolen()).await?
+        if let Some(lock) = locks::hold(&name, LockMode::IfFree, on_stolen()).await?
             && !is_taken(&cluster).await?
         {
             return Ok((cluster, lock));
@@ -136,7 +136,7 @@ pub(crate) async fn save_new(new: NewCluster) -> Result<ClusterName, DiskError> 
 
 /// Acquires a store's lock, waiting for its previous worker to exit.
 pub(crate) async fn lock_disk(name: &str) -> Result<Lock, DiskError> {
-    let lock = locks::hold(name, How::Wait, || {}).await?;
+    let lock = locks::hold(name, LockMode::Wait, || {}).await?;
     Ok(lock.expect("who waits for a lock without end gets it"))
 }
 
@@ -178,7 +178,7 @@ pub(crate) async fn stores_of(cluster: &ClusterName) -> Vec<StoreId> {
 
 /// Deletes a cluster, unless it is open.
 pub(crate) async fn delete(cluster: &ClusterName) -> Result<(), DiskError> {
-    match locks::hold(&locks::cluster_name(cluster), How::IfFree, || {}).await? {
+    match locks::hold(&locks::cluster_name(cluster), LockMode::IfFree, || {}).await? {
         Some(_lock) => delete_databases(cluster).await,
         None => Ok(()),
     }
@@ -215,7 +215,7 @@ pub(crate) async fn storage_use() -> StorageUse {
     clusters.dedup();
     let mut others = Vec::new();
     for other in clusters {
-        let lock = locks::hold(&locks::cluster_name(&other), How::IfFree, || {}).await;
+        let lock = locks::hold(&locks::cluster_name(&other), LockMode::IfFree, || {}).await;
         if matches!(lock, Ok(Some(_))) {
             others.push(other);
         }

@@ -14,9 +14,9 @@ use types::codec;
 const LAUNCHER: &str = include_str!("launcher.mjs");
 /// A runner that sends nothing for this long is considered hung. A heavily loaded machine can take
 /// 30 seconds between messages.
-const SILENCE: Duration = Duration::from_secs(60);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(60);
 /// Startup timeout, long enough for Node to compile the program on a busy machine.
-const START: Duration = Duration::from_secs(120);
+const STARTUP_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// A subprocess that executes runs sequentially. It is killed on drop.
 pub(super) struct Runner {
@@ -52,7 +52,7 @@ impl Runner {
                 }
             }
         });
-        let opened = match answers.recv_timeout(START) {
+        let opened = match answers.recv_timeout(STARTUP_TIMEOUT) {
             Ok(FromRunner::Opened(opened)) => opened,
             // Node has already printed the error.
             _ => Err(Refusal::NoModule),
@@ -69,7 +69,7 @@ impl Runner {
     pub(super) fn run(&mut self, order: ToRunner) -> Option<RunResult> {
         send(&mut self.orders, &codec::encode(&order)).ok()?;
         loop {
-            match self.answers.recv_timeout(SILENCE) {
+            match self.answers.recv_timeout(RESPONSE_TIMEOUT) {
                 Ok(FromRunner::Done(result)) => return Some(*result),
                 Ok(_) => {}
                 Err(RecvTimeoutError::Timeout | RecvTimeoutError::Disconnected) => return None,

@@ -42,21 +42,21 @@ pub(super) fn all(options: &Soak) -> Totals {
         let mut waiting = BTreeMap::new();
         let mut wants = seeds.start;
         for report in receiver {
-            progress.one_more();
+            progress.inc();
             waiting.insert(report.seed, report);
             while let Some(report) = waiting.remove(&wants) {
                 for failure in &report.failures {
-                    progress.say(&format!("{failure}\n  {}", failure.command(options.rule)));
+                    progress.println(&format!("{failure}\n  {}", failure.command(options.rule)));
                     for step in failure.trace.iter().filter(|_| options.trace) {
-                        progress.say(&format!("    {step}"));
+                        progress.println(&format!("    {step}"));
                     }
                     if options.shrink {
-                        progress.say(&shrink::report(failure, options.rule.map(bug)));
+                        progress.println(&shrink::report(failure, options.rule.map(bug)));
                     }
                 }
                 if options.trace {
                     for reason in &report.excused {
-                        progress.say(&format!("seed {} is excused: {reason}", report.seed));
+                        progress.println(&format!("seed {} is excused: {reason}", report.seed));
                     }
                 }
                 totals.add(&report);

@@ -35,12 +35,12 @@ fn totals_do_not_depend_on_the_number_of_threads() {
 fn fails_on_violation_or_missed_threshold() {
     let mut totals = Totals::new(Profile::All);
     totals.seeds = 10;
-    assert!(judge(&totals).is_ok());
+    assert!(check_totals(&totals).is_ok());
     totals.add(&simulator::soak::SeedReport::panicked(0, Profile::All, ""));
-    assert!(judge(&totals).is_err());
+    assert!(check_totals(&totals).is_err());
     totals.failures.clear();
     totals.seeds = 1_000;
-    assert!(judge(&totals).is_err());
+    assert!(check_totals(&totals).is_err());
 }
 
 #[test]

@@ -12,14 +12,14 @@ use anyhow::{Context, Result, ensure};
 use serde::Deserialize;
 
 use super::Bench;
-use super::program::{PLACES, Program, median};
+use super::program::{PLATFORMS, Program, median};
 use crate::figures::Figure;
 use crate::steps::Steps;
-use crate::system_packages::{self, Needed};
+use crate::system_packages::{self, SystemPackage};
 use crate::tools;
 
 /// The Protocol Buffers compiler, required to build raft-rs.
-const PROTOC: Needed = Needed {
+const PROTOC: SystemPackage = SystemPackage {
     programs: &["protoc"],
     packages: &["protobuf-compiler"],
 };
@@ -52,7 +52,7 @@ pub(super) fn run(options: &Bench, steps: &mut Steps) -> Result<Vec<Figure>> {
     let tools = tools::prepare(&[], steps)?.with_wasm_bindgen(steps)?;
     system_packages::prepare(&[PROTOC], steps)?;
     let mut figures = Vec::new();
-    for place in PLACES {
+    for place in PLATFORMS {
         let measure = |count: &[&str], rounds: u32, steps: &mut Steps| {
             let program = Program::build(place, count, &tools, steps)?;
             steps.run(place.name(), |progress| {

@@ -8,7 +8,7 @@ use serde::de::DeserializeOwned;
 
 use crate::exec;
 use crate::steps::Steps;
-use crate::tools::{Ready, WASM_TARGET};
+use crate::tools::{InstalledTools, WASM_TARGET};
 
 const PACKAGE: &str = "core-bench";
 /// Loads the module and prints what its `run` function returns.
@@ -17,15 +17,15 @@ const NODE_SCRIPT: &str = "const [path, name, reference, rounds] = process.argv.
 
 /// The platform that a benchmark runs on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Place {
+pub(super) enum Platform {
     Native,
     Wasm,
 }
 
 /// All platforms, in table order.
-pub(super) const PLACES: [Place; 2] = [Place::Native, Place::Wasm];
+pub(super) const PLATFORMS: [Platform; 2] = [Platform::Native, Platform::Wasm];
 
-impl Place {
+impl Platform {
     pub(super) fn name(self) -> &'static str {
         match self {
             Self::Native => "native",
@@ -37,16 +37,16 @@ impl Place {
 /// A compiled benchmark program.
 #[derive(Debug)]
 pub(super) struct Program {
-    place: Place,
+    place: Platform,
     path: PathBuf,
 }
 
 impl Program {
     /// Builds the benchmark. `more` holds extra arguments for Cargo.
     pub(super) fn build(
-        place: Place,
+        place: Platform,
         more: &[&str],
-        tools: &Ready,
+        tools: &InstalledTools,
         steps: &mut Steps,
     ) -> Result<Self> {
         let step = format!("build {PACKAGE}, {}{}", place.name(), more.concat());
@@ -57,9 +57,9 @@ impl Program {
             );
             let mut cargo = exec::cargo();
             match place {
-                Place::Native => cargo.args(["build", "--bins"]),
+                Platform::Native => cargo.args(["build", "--bins"]),
                 // Only Node needs the library to be built as a `cdylib`.
-                Place::Wasm => cargo.args([
+                Platform::Wasm => cargo.args([
                     "rustc",
                     "--lib",
                     "--crate-type",
@@ -72,7 +72,7 @@ impl Program {
             cargo.arg(format!("tests/{PACKAGE}/Cargo.toml"));
             cargo.env("CARGO_TARGET_DIR", &target);
             exec::logged(&mut cargo, &log, progress)?;
-            if place == Place::Native {
+            if place == Platform::Native {
                 return Ok(target.join("release").join(PACKAGE));
             }
             let module = PACKAGE.replace('-', "_");
@@ -94,8 +94,8 @@ impl Program {
     /// Runs a case and reads its samples.
     pub(super) fn samples<T: DeserializeOwned>(&self, arguments: &[&str]) -> Result<Vec<T>> {
         let mut command = match self.place {
-            Place::Native => exec::command(&self.path),
-            Place::Wasm => {
+            Platform::Native => exec::command(&self.path),
+            Platform::Wasm => {
                 let node = exec::find("node").context("Node is not on PATH: install Node 20")?;
                 let mut command = exec::command(node);
                 command.args(["-e", NODE_SCRIPT]).arg(&self.path);

@@ -12,7 +12,7 @@ use crate::{exec, links};
 /// Adds the book to the built page in `dist`.
 pub(super) fn build(dist: &Path, steps: &mut Steps) -> Result<()> {
     let mut sources = Files::default();
-    for (name, bytes) in Files::from_folder(&exec::root().join("docs"))?.iter() {
+    for (name, bytes) in Files::from_dir(&exec::root().join("docs"))?.iter() {
         let bytes = match Path::new(name).extension() {
             Some(md) if md == "md" => unlink_sources(name, str::from_utf8(bytes)?).into(),
             _ => bytes.to_vec(),
@@ -27,7 +27,7 @@ pub(super) fn build(dist: &Path, steps: &mut Steps) -> Result<()> {
     steps.logged("docs", mdbook.arg("--dest-dir").arg(dist.join("docs")))?;
 
     // The page hides its link to the book unless it has this attribute.
-    let mut page = Files::from_folder(dist)?;
+    let mut page = Files::from_dir(dist)?;
     let html = page.page()?.replacen("<html ", "<html data-docs ", 1);
     page.add("index.html", html.into_bytes());
     page.add_offline_manifest()?;

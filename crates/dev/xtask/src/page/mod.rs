@@ -15,7 +15,7 @@ use anyhow::{Context, Result};
 use crate::exec;
 use crate::files::Files;
 use crate::steps::Steps;
-use crate::tools::{self, BINARYEN, Ready, TRUNK, WASM_TARGET};
+use crate::tools::{self, BINARYEN, InstalledTools, TRUNK, WASM_TARGET};
 
 /// The file name suffix of a WebAssembly module. Its script has the suffix `.js` instead.
 const MODULE: &str = "_bg.wasm";
@@ -35,7 +35,7 @@ pub(crate) enum Profile {
 
 /// Trunk, with the tools that it would otherwise download from GitHub.
 pub(crate) struct Trunk {
-    tools: Ready,
+    tools: InstalledTools,
     profile: Profile,
 }
 
@@ -85,7 +85,7 @@ impl Trunk {
         let mut command = self.command("build")?;
         command.args(["--features", "next-engine", "--dist"]);
         steps.logged("next-engine", command.arg(&folder))?;
-        let mut page = Files::from_folder(&folder)?;
+        let mut page = Files::from_dir(&folder)?;
         page.set_engine(page.engine()? + 1)?;
         page.add_offline_manifest()?;
         Ok(page)
@@ -140,7 +140,7 @@ pub(crate) fn build_release(steps: &mut Steps) -> Result<()> {
 pub(crate) fn finish() -> Result<()> {
     let folder = std::env::var_os("TRUNK_STAGING_DIR").context("only Trunk calls this command")?;
     let folder = PathBuf::from(folder);
-    let mut files = Files::from_folder(&folder)?;
+    let mut files = Files::from_dir(&folder)?;
     files.allow_autoreload()?;
     files.shorten();
     files.add_raftkit()?;

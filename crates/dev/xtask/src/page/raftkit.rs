@@ -26,7 +26,7 @@ struct Source<'a> {
 impl Files {
     /// Adds the program that builds a student's Raft for the page.
     pub(super) fn add_raftkit(&mut self) -> Result<()> {
-        let sources = Self::from_folder(&exec::root().join("crates/lab/raftkit"))?;
+        let sources = Self::from_dir(&exec::root().join("crates/lab/raftkit"))?;
         self.add(NAME, sources.bundle()?.into_bytes());
         Ok(())
     }

@@ -40,16 +40,16 @@ impl Files {
             let names_end = before_code(&new_module);
             number(&mut new_script, &names);
             number(&mut new_module[..names_end], &names);
-            self.add(&script, plain_script(&new_script));
+            self.add(&script, minify_script(&new_script));
             self.add(&module, new_module);
         }
         for name in FIRST_SCRIPTS {
-            if let Some(script) = self.get(name).map(plain_script) {
+            if let Some(script) = self.get(name).map(minify_script) {
                 self.add(name, script);
             }
         }
         if let Some(page) = self.get("index.html") {
-            let page = plain_styles(&String::from_utf8_lossy(page));
+            let page = minify_styles(&String::from_utf8_lossy(page));
             self.add("index.html", page.into_bytes());
         }
     }
@@ -112,7 +112,7 @@ fn before_code(module: &[u8]) -> usize {
 }
 
 /// Strips indentation and comment lines. Assumes that the script has no multiline strings.
-fn plain_script(script: &[u8]) -> Vec<u8> {
+fn minify_script(script: &[u8]) -> Vec<u8> {
     let script = String::from_utf8_lossy(script);
     let mut is_comment = false;
     let is_code = |line: &&str| {
@@ -127,7 +127,7 @@ fn plain_script(script: &[u8]) -> Vec<u8> {
 
 /// Minifies the page's inline styles. Assumes that no CSS string contains a comment delimiter or
 /// any of `{};:,`.
-fn plain_styles(page: &str) -> String {
+fn minify_styles(page: &str) -> String {
     let mut parts = page.split("<style>");
     let mut text = parts.next().unwrap_or_default().to_owned();
     for part in parts {
@@ -197,12 +197,12 @@ mod tests {
         let page =
             "<style>/* One. */\na :is(b, i) {\n  margin: 0 1px;\n}\n\n/* Two. */</style>\n <p>";
         let short = "<style>a :is(b,i){margin:0 1px}</style>\n <p>";
-        assert_eq!(plain_styles(page), short);
+        assert_eq!(minify_styles(page), short);
     }
 
     #[test]
     fn strips_comments_and_indentation_from_scripts() {
         let script = b"// One.\n/**\n * Two.\n */\nif (a) {\n\n  /* Three. */\n  b('//');\n}\n";
-        assert_eq!(plain_script(script), b"if (a) {\nb('//');\n}");
+        assert_eq!(minify_script(script), b"if (a) {\nb('//');\n}");
     }
 }

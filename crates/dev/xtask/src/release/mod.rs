@@ -55,7 +55,7 @@ pub(crate) fn run(options: &Release, steps: &mut Steps) -> Result<()> {
     if options.page.is_none() {
         page::build_release(steps)?;
     }
-    let page = Files::from_folder(&options.page.clone().unwrap_or_else(page::dist))?;
+    let page = Files::from_dir(&options.page.clone().unwrap_or_else(page::dist))?;
     let site = Site::new(page, &earlier)?;
     let folder = exec::report_dir("release-files")?;
     steps.run("archive and package", |_| write(&site.files()?, &folder))?;
@@ -87,7 +87,7 @@ pub(crate) fn for_tests(page: &Path, trunk: &Trunk, steps: &mut Steps) -> Result
     let folder = exec::report_dir("releases")?;
     steps.run("releases", |_| {
         exec::remove(&folder)?;
-        let first = Site::new(Files::from_folder(page)?, &[])?;
+        let first = Site::new(Files::from_dir(page)?, &[])?;
         first.files()?.write(&folder.join(NAME))?;
         let earlier = archive::read(&archive::pack(&folder)?)?;
         let newest = Site::new(next.clone(), &[])?;

@@ -12,7 +12,7 @@ use crate::tools::WORKFLOW_PARSER;
 use crate::{Options, exec};
 
 /// External commands that workflows may run, limited to setup, downloads and publishing.
-const OF_THE_MACHINE: [&str; 8] = [
+const EXTERNAL_COMMANDS: [&str; 8] = [
     "gh release create ",
     "gh release download ",
     "gh release list ",
@@ -52,7 +52,7 @@ fn read(name: &str) -> String {
 fn find(line: &str) -> Result<(), String> {
     let Some(arguments) = line.strip_prefix("cargo xtask ") else {
         let is_ours = line.starts_with(".ci/") && exec::root().join(line).is_file();
-        let is_known = is_ours || OF_THE_MACHINE.iter().any(|one| line.starts_with(one));
+        let is_known = is_ours || EXTERNAL_COMMANDS.iter().any(|one| line.starts_with(one));
         return is_known.then_some(()).ok_or("it is unknown".to_owned());
     };
     let words: Vec<&str> = line.split_whitespace().skip(1).collect();
@@ -67,7 +67,7 @@ fn find(line: &str) -> Result<(), String> {
 #[test]
 fn workflows_match_schema_and_use_known_commands() {
     let folder = exec::root().join(".github/workflows");
-    let files = Files::from_folder(&folder).expect("the workflows");
+    let files = Files::from_dir(&folder).expect("the workflows");
     let mut lines = Vec::new();
     for (name, text) in files.iter() {
         let Workflow { errors, scripts } = parse(text);

@@ -142,7 +142,7 @@ impl Pool {
             state.workers = wanted;
             let given_up = ended.iter().filter_map(|worker| worker.run);
             if let Some(search) = &mut state.search {
-                given_up.for_each(|run| search.give_back(run.order.schedule));
+                given_up.for_each(|run| search.requeue(run.order.schedule));
             }
         }
         (self.0.emit)(Event::Progress);
@@ -334,7 +334,7 @@ impl Inner {
                 (Some(run), _) if run.order.wants_lines => {
                     state.wanted = Some(run.order.schedule);
                 }
-                (Some(run), Some(search)) => search.give_back(run.order.schedule),
+                (Some(run), Some(search)) => search.requeue(run.order.schedule),
                 _ => {}
             }
         }
@@ -360,7 +360,7 @@ impl Inner {
             return;
         }
         for run in silent {
-            let result = RunResult::of_hanging(run.order.schedule, run.virtual_ms);
+            let result = RunResult::hung(run.order.schedule, run.virtual_ms);
             if run.order.wants_lines {
                 (self.emit)(Event::Shown(Box::new(result)));
             } else if let Some(search) = &mut self.state.borrow_mut().search {

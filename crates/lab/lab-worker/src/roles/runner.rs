@@ -45,7 +45,7 @@ impl Opened {
             let end = module.step(SLICE_US);
             observer.read(&module.take_output());
             let virtual_ms = module.now_ns() / 1_000_000;
-            if let Some(end) = end.or_else(|| observer.is_enough().then_some(End::TimeOver)) {
+            if let Some(end) = end.or_else(|| observer.should_abort().then_some(End::TimeOver)) {
                 return observer.finish(&end, virtual_ms);
             }
             if Date::now() - told > ALIVE_MS {

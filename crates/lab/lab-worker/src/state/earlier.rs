@@ -8,7 +8,7 @@ use super::{Build, runs_of, shows};
 
 /// The previous build and its results.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Earlier {
+pub(crate) struct PreviousBuild {
     pub(crate) program: Rc<Program>,
     pub(crate) progress: Progress,
 }

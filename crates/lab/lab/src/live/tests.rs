@@ -83,9 +83,9 @@ fn rewind_replays_orders_and_discards_later_ones() {
     assert_eq!(live.order(Order::Crash(0)), Err(RefusedOrder::IsDown(0)));
     assert_eq!(live.order(Order::Start(0)), Ok(()));
     before += &until(&mut live, 12_000);
-    live.go_back(12_000);
+    live.rewind(12_000);
     assert_eq!(until(&mut live, 12_000), before);
-    live.go_back(6_500);
+    live.rewind(6_500);
     let earlier = until(&mut live, 6_500);
     assert!(before.starts_with(&earlier) && earlier.contains("crash 0"));
     assert_eq!(live.order(Order::Delay(9)), Ok(()));
@@ -113,9 +113,9 @@ fn test_run_matches_search_until_takeover() {
     assert_eq!(live.order(Order::Crash(0)), Err(RefusedOrder::OfTest));
     let lines = until(&mut live, 253_000);
     let moment = lines.find("\"us\":250007,\"order\":\"take-over\"");
-    assert!(live.is_ours() && moment.is_some(), "{lines}");
+    assert!(live.is_taken_over() && moment.is_some(), "{lines}");
     assert_eq!(live.machine.steps[..4], [SLICE_US, SLICE_US, 49_986, 993]);
-    live.go_back(100_000);
+    live.rewind(100_000);
     assert!(until(&mut live, 102_000).contains("\"us\":100007,\"order\":\"take-over\""));
 }
 

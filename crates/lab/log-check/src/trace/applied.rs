@@ -61,7 +61,7 @@ impl Cluster {
     fn in_order(&mut self, id: usize, index: u64, step: u32) {
         let begins_at_one = self.servers[id]
             .now()
-            .is_some_and(|now| now.log.is_told() && now.log.first() == 0);
+            .is_some_and(|now| now.log.is_known() && now.log.first() == 0);
         let snapshot = self.servers[id].now().map_or(0, Observation::snapshot);
         let service = &mut self.servers[id].service;
         let old = *service;
@@ -114,7 +114,7 @@ impl Cluster {
 
     /// Handles a tester message about out-of-order applies, such as "server 2 apply out of order,
     /// expected index 300, got 310" or "server 2 applies 310 after 299".
-    pub(super) fn tester_sees_disorder(&mut self, text: &str) {
+    pub(super) fn on_out_of_order_apply(&mut self, text: &str) {
         let after = |words: &str| {
             let (_, rest) = text.split_once(words)?;
             let digits = rest.split(|sign: char| !sign.is_ascii_digit()).next()?;

@@ -8,9 +8,9 @@ use std::collections::BTreeMap;
 
 use trace::{Disk, Field, Kind, Line, Saved, StateLine, StoreLine, Timed, VoteEncoding};
 
+use crate::checker::Group;
 use crate::claim::{Claim, Source};
 use crate::finding::Broken;
-use crate::judge::Group;
 use crate::place::Place;
 
 use super::messages::Message;
@@ -406,7 +406,7 @@ impl Cluster {
     fn log_changes(&mut self, id: usize, old: &Observation, now: &Observation) {
         // Compaction can happen at any time.
         let is_compacted = old.last == now.last && old.log.conflict(&now.log).is_none();
-        if old.is_leader() || now.is_leader() || is_compacted || !old.log.is_told() {
+        if old.is_leader() || now.is_leader() || is_compacted || !old.log.is_known() {
             return;
         }
         let messages = &mut self.messages;
@@ -456,7 +456,7 @@ impl Cluster {
             self.taken = 0;
             self.rules.take(&claim, place);
         }
-        self.gather();
+        self.collect_findings();
     }
 
     /// Records a vote that was granted at `step`.
@@ -464,12 +464,12 @@ impl Cluster {
         self.settle(id);
         if step > 0 {
             self.rules.grant(id, term, to, place(step));
-            self.gather();
+            self.collect_findings();
         }
     }
 
     /// Collects new findings from `rules`.
-    fn gather(&mut self) {
+    fn collect_findings(&mut self) {
         let found = self.rules.found();
         let new: Vec<_> = found[self.taken.min(found.len())..].to_vec();
         self.taken = found.len();
@@ -518,7 +518,7 @@ impl Cluster {
         let kind = std::mem::discriminant(&broken);
         let is_known = |violation: &Violation| {
             std::mem::discriminant(&violation.broken) == kind
-                && violation.broken.mildness() == broken.mildness()
+                && violation.broken.severity_rank() == broken.severity_rank()
         };
         if self
             .violations
@@ -562,7 +562,7 @@ impl Cluster {
             let rests = match violation.broken {
                 // Indexes are irrelevant if the terms differ.
                 Broken::VotedForOlderLog { own, candidate } => own.0 == candidate.0,
-                broken => broken.rests_on_indexes(),
+                broken => broken.depends_on_indexes(),
             };
             !rests || self.is_proved[0] && (!violation.has_snapshot || self.is_proved[1])
         };
@@ -573,7 +573,7 @@ impl Cluster {
         let certain = self.violations.iter().chain(unsaved).filter(is_certain);
         certain.min_by_key(|violation| {
             (
-                violation.broken.mildness(),
+                violation.broken.severity_rank(),
                 violation.steps.0.max(violation.steps.1),
             )
         })
@@ -605,7 +605,7 @@ impl Cluster {
         self.rules.forget_indexes();
         self.is_proved = [false; 2];
         self.violations
-            .retain(|violation| !violation.broken.rests_on_indexes());
+            .retain(|violation| !violation.broken.depends_on_indexes());
         for server in &mut self.servers {
             server.log_end = None;
             server.promises.entry = None;
@@ -619,7 +619,7 @@ impl Cluster {
     fn distrust_commits(&mut self) {
         if std::mem::replace(&mut self.has_commits, false) {
             let rests = |broken: Broken| {
-                broken.rests_on_indexes() || matches!(broken, Broken::CommitFell { .. })
+                broken.depends_on_indexes() || matches!(broken, Broken::CommitFell { .. })
             };
             self.violations.retain(|violation| !rests(violation.broken));
         }
@@ -712,7 +712,7 @@ impl Cluster {
         let size = self.size_now(id);
         let lacks = |server: &&Server| {
             let state = server.state.as_ref();
-            state.is_some_and(|now| now.log.is_told() && !now.has_entry(index, term))
+            state.is_some_and(|now| now.log.is_known() && !now.has_entry(index, term))
         };
         let members = self.servers.iter().enumerate();
         let members = members.filter(|(one, _)| self.is_member(*one, id));

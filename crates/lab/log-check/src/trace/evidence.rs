@@ -263,7 +263,7 @@ impl<'a> Reader<'a> {
         let mut fitting = all(wanted).filter(Reader::fits);
         // Some events only appear in a response, or in a state in which they already hold.
         let any_state = || all(wanted).rfind(|it| it.own_state().is_some());
-        let found = fitting.clone().find(|it| it.tells(&moment.event));
+        let found = fitting.clone().find(|it| it.matches_event(&moment.event));
         let found = found.or_else(|| fitting.next()).or_else(any_state);
         found.or_else(|| all(Source::OwnAnswer).find(Reader::fits))
     }
@@ -306,7 +306,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Whether the line matches the event's values. Not all events are compared.
-    fn tells(&self, event: &Event) -> bool {
+    fn matches_event(&self, event: &Event) -> bool {
         match (event, self.lines.line(self.place)) {
             (Event::Commits { index }, Some(Line::State(state))) => state.commit >= Some(*index),
             (Event::Sends { term }, Some(Line::Request(request))) => {

@@ -14,7 +14,7 @@ use super::stores::StoreViolation;
 const NEAR_STATES: usize = 50;
 
 /// An explanation under construction: its moments and the likely cause.
-struct Story<'a> {
+struct ExplanationBuilder<'a> {
     cluster: &'a Cluster,
     moments: Vec<(u32, Moment)>,
     /// The step that most likely caused the violation.
@@ -84,12 +84,12 @@ impl Cluster {
     }
 
     pub(super) fn explain(&self, violation: &Violation) -> BrokenRule {
-        let mut story = Story {
+        let mut story = ExplanationBuilder {
             cluster: self,
             moments: Vec::new(),
             blamed: violation.steps.1,
         };
-        story.tell(violation);
+        story.explain_violation(violation);
         story.moments.sort_by_key(|(number, _)| *number);
         let blamed = story.blamed;
         let blamed = story
@@ -112,7 +112,7 @@ impl Cluster {
     }
 }
 
-impl Story<'_> {
+impl ExplanationBuilder<'_> {
     fn add(&mut self, number: u32, event: Event, field: Field, is_proof: bool) {
         let moment = self.cluster.moment(number, event, field, is_proof);
         self.moments.push((number, moment));
@@ -126,7 +126,7 @@ impl Story<'_> {
         cause(self.cluster.steps.get(number)?.handled)
     }
 
-    fn tell(&mut self, violation: &Violation) {
+    fn explain_violation(&mut self, violation: &Violation) {
         let (first, second) = violation.steps;
         match violation.broken {
             Broken::VotedTwice { term, to, then } => self.voted_twice(violation, (term, to, then)),
@@ -184,7 +184,7 @@ impl Story<'_> {
                 }
                 self.proof(second, Event::Sends { term }, Field::Term);
             }
-            _ => self.tell_entries(violation),
+            _ => self.explain_entries(violation),
         }
     }
 
@@ -208,7 +208,7 @@ impl Story<'_> {
     }
 
     /// Explains violations that involve log entries.
-    fn tell_entries(&mut self, violation: &Violation) {
+    fn explain_entries(&mut self, violation: &Violation) {
         let (first, second) = violation.steps;
         match violation.broken {
             Broken::CommittedLost { index }
@@ -276,12 +276,12 @@ impl Story<'_> {
                 self.commits(first, from);
                 self.proof(second, Event::CommitFalls { to }, Field::Commit);
             }
-            _ => self.tell_answers(violation),
+            _ => self.explain_responses(violation),
         }
     }
 
     /// Explains violations that involve responses.
-    fn tell_answers(&mut self, violation: &Violation) {
+    fn explain_responses(&mut self, violation: &Violation) {
         let (first, second) = violation.steps;
         match violation.broken {
             Broken::CommittedAfterOldAnswer { index, .. } => {
@@ -312,12 +312,12 @@ impl Story<'_> {
                 self.proof(second, Event::RefusesVote { to }, Field::Term);
                 self.blamed = first;
             }
-            _ => self.tell_life(violation),
+            _ => self.explain_restart(violation),
         }
     }
 
     /// Explains violations that involve restarts and applied entries.
-    fn tell_life(&mut self, violation: &Violation) {
+    fn explain_restart(&mut self, violation: &Violation) {
         let (first, second) = violation.steps;
         match violation.broken {
             Broken::VoteNotSaved { term, to } | Broken::VoteNotRestored { term, to } => {
@@ -330,12 +330,12 @@ impl Story<'_> {
             }
             Broken::VoteUnsaved { to, .. } => {
                 self.proof(first, Event::Votes { to: id(to) }, Field::Vote);
-                self.says_yes(second);
+                self.add_success_response(second);
                 self.blamed = first;
             }
             Broken::EntryUnsaved { index, term } => {
                 self.proof(first, Event::HasEntry { index, term }, Field::Log);
-                self.says_yes(second);
+                self.add_success_response(second);
                 self.blamed = first;
             }
             Broken::TermNotSaved { from, to } | Broken::TermNotRestored { from, to } => {
@@ -383,13 +383,13 @@ impl Story<'_> {
                 self.applied(first, Event::Applies { index });
                 self.applied(second, Event::Applies { index });
             }
-            Broken::Store(store) => self.tell_store(store, (first, second)),
+            Broken::Store(store) => self.explain_store(store, (first, second)),
             _ => {}
         }
     }
 
     /// Explains store violations.
-    fn tell_store(&mut self, violation: StoreViolation, (first, second): (u32, u32)) {
+    fn explain_store(&mut self, violation: StoreViolation, (first, second): (u32, u32)) {
         if first != second {
             let is_first = true;
             self.proof(
@@ -588,7 +588,7 @@ impl Story<'_> {
         is_other.then_some((answer.before, cleared))
     }
 
-    fn says_yes(&mut self, number: u32) {
+    fn add_success_response(&mut self, number: u32) {
         let handled = self.cluster.steps.get(number).and_then(|step| step.handled);
         let to = id(handled.map_or(0, |handled| handled.from));
         self.proof(number, Event::SaysYes { to }, Field::Term);

@@ -270,7 +270,7 @@ impl Cluster {
     /// Handles the arrival of a response at the request's sender.
     fn back(&mut self, message: &Message, reply: &Fields<'_>, text: &[u8]) {
         let (sender, receiver) = (message.from, message.to);
-        let yes = reply.says_yes(message.kind);
+        let yes = reply.is_success(message.kind);
         self.progress.answer(message, yes, self.now);
         let own = self.servers[sender].now().map_or(0, |now| now.term);
         let is_late = message.term.is_some_and(|term| term < own);

@@ -51,7 +51,7 @@ const GROUPS_MAX: usize = 64;
 
 /// A streaming checker for one run.
 #[derive(Debug, Default)]
-pub struct Judge {
+pub struct TraceChecker {
     groups: BTreeMap<u32, Cluster>,
     /// The client history of the current test.
     requests: Requests,
@@ -73,7 +73,7 @@ pub struct Judge {
     pub(crate) is_partial: bool,
 }
 
-impl Judge {
+impl TraceChecker {
     /// Creates a checker with no input.
     #[must_use]
     pub fn new() -> Self {
@@ -176,7 +176,7 @@ impl Judge {
             self.requests = Requests::default();
         } else if text.contains("apply out of order") || text.contains(" applies ") {
             for group in self.groups.values_mut() {
-                group.tester_sees_disorder(&text);
+                group.on_out_of_order_apply(&text);
             }
         } else if text.trim_start().starts_with("--- FAIL") && self.standstill.is_none() {
             self.standstill = self.newest_standstill();
@@ -237,13 +237,13 @@ impl Judge {
     /// come first because they are the root cause of incorrect responses.
     pub(crate) fn settle(&mut self) {
         self.groups.values_mut().for_each(Cluster::finish);
-        self.judge_answers();
+        self.check_history();
     }
 
     /// Checks the client history for linearizability, unless a violation was already found.
-    pub fn judge_answers(&mut self) {
+    pub fn check_history(&mut self) {
         if self.first_broken().is_none() {
-            self.broken = self.requests.judge();
+            self.broken = self.requests.check_linearizability();
             self.is_partial |= self.requests.is_partial();
         }
     }

@@ -14,7 +14,7 @@ use super::outcome::{Standstill, Still, name};
 
 /// Microseconds without a failed request after which an outage is considered over. Clients time out
 /// after five seconds, so a longer gap means that a split moved their keys to another region.
-const SILENCE_MAX: u64 = 7_000_000;
+const OUTAGE_EXPIRY_US: u64 = 7_000_000;
 
 /// A series of failed requests to a region.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -54,7 +54,7 @@ impl Outages {
     pub(super) fn standstill(&self, groups: &BTreeMap<u32, Cluster>) -> Option<Standstill> {
         let now = groups.values().map(|group| group.now).max()?;
         let lasting = self.0.values();
-        let lasting = lasting.filter(|(_, told, _)| told.saturating_add(SILENCE_MAX) >= now);
+        let lasting = lasting.filter(|(_, told, _)| told.saturating_add(OUTAGE_EXPIRY_US) >= now);
         let (since_us, _, outage) = lasting.min_by_key(|(since, ..)| *since)?;
         let group = groups.get(&outage.region)?;
         group.standstill().or_else(|| {

@@ -166,7 +166,7 @@ impl BrokenRule {
     }
 
     /// Refines the source locations using `files`, a list of `(name, contents)` pairs.
-    pub fn name_code(&mut self, files: &[(String, String)]) {
+    pub fn resolve_locations(&mut self, files: &[(String, String)]) {
         for moment in &mut self.moments {
             sources::complete(moment.code.as_mut(), files);
         }
@@ -476,7 +476,7 @@ impl Standstill {
     }
 
     /// Refines the source locations using `files`, a list of `(name, contents)` pairs.
-    pub fn name_code(&mut self, files: &[(String, String)]) {
+    pub fn resolve_locations(&mut self, files: &[(String, String)]) {
         // Requests are sent by a course helper, so point to the code that builds the request.
         let refusal = self.moments.iter().find_map(|moment| match moment.event {
             Event::Refuses { .. } => moment.code.as_ref(),

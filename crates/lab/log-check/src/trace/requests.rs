@@ -55,7 +55,7 @@ impl Requests {
                 incarnation,
                 size,
                 ..
-            } if is_judged(*server) => {
+            } if is_checked(*server) => {
                 self.starting.insert(*server, *incarnation);
                 self.size = usize::try_from(*size).unwrap_or(usize::MAX);
             }
@@ -162,14 +162,14 @@ impl Requests {
         whole
     }
 
-    /// Whether the last [`Self::judge`] left some requests unchecked.
+    /// Whether the last [`Self::check_linearizability`] left some requests unchecked.
     pub(super) fn is_partial(&self) -> bool {
         self.is_full || self.is_undecided || !self.unknown.is_empty()
     }
 
     /// Returns the first linearizability violation, or `None` if there is none or the check is
     /// inconclusive.
-    pub(super) fn judge(&mut self) -> Option<BrokenRule> {
+    pub(super) fn check_linearizability(&mut self) -> Option<BrokenRule> {
         self.is_undecided = true;
         let judged = self.all.iter().filter(|request| {
             let is_read = !request.call.is_read() || request.outcome == Outcome::Done;
@@ -192,7 +192,7 @@ impl Requests {
     }
 }
 
-fn is_judged(server: u32) -> bool {
+fn is_checked(server: u32) -> bool {
     usize::try_from(server).is_ok_and(|id| id < SERVERS_MAX)
 }
 

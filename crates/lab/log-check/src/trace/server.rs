@@ -55,7 +55,7 @@ impl Observation {
     /// Returns the term and index of the last entry, if known.
     pub(super) fn log_end(&self) -> Option<(u64, u64)> {
         let last = self.last?;
-        match (last, self.log.is_told()) {
+        match (last, self.log.is_known()) {
             (0, true) => Some((0, 0)),
             _ => Some((self.log.term(last)?, last)),
         }
@@ -64,7 +64,7 @@ impl Observation {
     /// Returns the last index that is only in the snapshot, or 0 if there is none.
     pub(super) fn snapshot(&self) -> u64 {
         match self.log.first() {
-            0 if self.log.is_told() => 0,
+            0 if self.log.is_known() => 0,
             0 => self.last.unwrap_or(0),
             first => first.saturating_sub(1),
         }
@@ -80,7 +80,7 @@ impl Observation {
 
     /// Whether the log has an entry with this index and term, or the snapshot covers the index.
     pub(super) fn has_entry(&self, index: u64, term: u64) -> bool {
-        self.log.is_told() && (self.log.first() >= index || self.log.term(index) == Some(term))
+        self.log.is_known() && (self.log.first() >= index || self.log.term(index) == Some(term))
     }
 }
 
@@ -111,7 +111,7 @@ impl Promises {
             now.term > *term || now.term == *term && (voted == Some(*to) || now.vote.is_none())
         });
         self.entry
-            .take_if(|(index, term, _)| !now.log.is_told() || now.has_entry(*index, *term));
+            .take_if(|(index, term, _)| !now.log.is_known() || now.has_entry(*index, *term));
     }
 }
 

@@ -13,7 +13,7 @@ use super::outcome::{Event, Moment, Standstill, Still};
 use super::server::Server;
 
 /// Microseconds of inactivity that count as a stall. Leaders send about every 100 ms.
-const PAUSE: u64 = 1_000_000;
+const STALL_US: u64 = 1_000_000;
 /// Microseconds that the tester may take to stop all servers after a failure. Some testers
 /// disconnect them first.
 const CLEAN_UP: u64 = 300_000;
@@ -262,7 +262,7 @@ impl Cluster {
     }
 
     fn is_recent(&self, us: u64) -> bool {
-        self.now.saturating_sub(us) < PAUSE
+        self.now.saturating_sub(us) < STALL_US
     }
 
     /// Returns when the tester's cleanup stopped a server, or the current time if it is running.
@@ -274,7 +274,7 @@ impl Cluster {
 
     /// Detects frequent leader changes.
     fn changing_leaders(&self) -> Option<Standstill> {
-        let since = self.now.saturating_sub(5 * PAUSE);
+        let since = self.now.saturating_sub(5 * STALL_US);
         let late = self
             .progress
             .leaders
@@ -380,7 +380,7 @@ impl Cluster {
                 server.now()?.snapshot()
             };
             let told = server.now()?.us.max(since);
-            let waits = self.ran_until(id)?.saturating_sub(told) >= PAUSE;
+            let waits = self.ran_until(id)?.saturating_sub(told) >= STALL_US;
             let is_stuck = waits && applied < commit && !server.service.has_unknown;
             is_stuck.then(|| Standstill {
                 since_us: told,

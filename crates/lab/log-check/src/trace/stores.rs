@@ -280,7 +280,7 @@ impl Stores {
             peer.replays_until = group.progress.highest_commit();
         }
         // If the commit index decreases during an apply, that is reported instead.
-        let commit = commit.map(|commit| commit.max(group.told_commit(line.server)));
+        let commit = commit.map(|commit| commit.max(group.reported_commit(line.server)));
         let found = peer.applies(index, commit, rows, told.clone());
         let found = found.map(|(violation, first)| (violation, first, line.server));
         found.or_else(|| self.compare_data(place, index?, digest?, told))
@@ -416,7 +416,7 @@ impl SavedPeer {
 
 impl Cluster {
     /// Returns the commit index from a peer's latest state, or 0 if there is none.
-    fn told_commit(&self, server: u32) -> u64 {
+    fn reported_commit(&self, server: u32) -> u64 {
         let server = usize::try_from(server).ok();
         let now = server.and_then(|server| self.servers.get(server)?.now());
         now.and_then(|now| now.commit).unwrap_or(0)

@@ -6,7 +6,7 @@ use trace::{Code, Line, Timed, store_of};
 
 /// Changes from the same source line within this many microseconds are merged into one action,
 /// because disconnecting a server cuts its links one at a time.
-const TOGETHER_US: u64 = 1_000;
+const MERGE_WINDOW_US: u64 = 1_000;
 
 /// A fault that a test injects or heals.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -102,7 +102,7 @@ impl TestActions {
     }
 
     fn push(&mut self, us: u64, fault: Fault, code: Option<Code>) {
-        let is_near = |action: &&mut TestAction| us.saturating_sub(action.us) <= TOGETHER_US;
+        let is_near = |action: &&mut TestAction| us.saturating_sub(action.us) <= MERGE_WINDOW_US;
         let near = self.all.iter_mut().rev().take_while(is_near);
         for action in near.filter(|action| action.code == code) {
             match (&mut action.fault, &fault) {

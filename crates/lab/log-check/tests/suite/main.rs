@@ -2,8 +2,8 @@
 
 mod formats;
 mod helpers;
+mod inconclusive;
 mod messages;
 mod state_lines;
 mod support;
 mod trace;
-mod unclear;

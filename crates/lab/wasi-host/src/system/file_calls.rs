@@ -15,7 +15,7 @@ const ROOT: u32 = 3;
 
 /// WASI `filetype` values.
 const DEVICE: u8 = 2;
-const FOLDER: u8 = 3;
+const DIRECTORY: u8 = 3;
 const FILE: u8 = 4;
 
 /// Size of a `dirent`, excluding the name that follows it.
@@ -188,7 +188,7 @@ impl System {
             entry[..4].copy_from_slice(&node.number.to_le_bytes());
             entry[8..12].copy_from_slice(&node.number.to_le_bytes());
             entry[16..20].copy_from_slice(&length(name.len()).to_le_bytes());
-            entry[20] = if node.is_folder { FOLDER } else { FILE };
+            entry[20] = if node.is_folder { DIRECTORY } else { FILE };
             bytes.extend(entry);
             bytes.extend(name);
         }
@@ -251,7 +251,7 @@ impl System {
         name: [u32; 2],
     ) -> Result {
         let path = self.path(memory, folder, name)?;
-        self.files.create_folder(path)
+        self.files.create_dir(path)
     }
 
     /// Implements `path_unlink_file`, or `path_remove_directory` if `is_folder` is set.
@@ -293,7 +293,7 @@ impl System {
 }
 
 fn kind(stat: &Stat) -> u8 {
-    if stat.node.is_folder { FOLDER } else { FILE }
+    if stat.node.is_folder { DIRECTORY } else { FILE }
 }
 
 fn write_stat(memory: &mut impl Memory, at: u32, stat: &Stat) {

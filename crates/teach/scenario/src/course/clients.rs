@@ -14,7 +14,7 @@ use types::{
     time::VirtualTime,
 };
 
-use super::runner::{ELECTION_MS, Outcome, PATIENCE_MS, Runner};
+use super::runner::{ELECTION_MS, Outcome, Runner, TIMEOUT_MS};
 
 /// Duration of the workload and its faults, in virtual milliseconds.
 const WORK_MS: u64 = 5_000;
@@ -78,7 +78,7 @@ impl Client {
     }
 
     /// Returns a command that reads everything this client has written.
-    fn look(&self) -> Command {
+    fn read_command(&self) -> Command {
         match self.mix {
             Mix::Scan => Command::scan(self.key(0), self.key(self.written), PAIRS),
             Mix::Append | Mix::Shared | Mix::OneKey => Command::get(self.own_key()),
@@ -172,7 +172,7 @@ impl Runner {
             self.clients = (0..count).map(client).collect();
         }
         if faults.has("unreliable") {
-            self.disturb()?;
+            self.make_unreliable()?;
         }
         // Membership changes and partitions already trigger snapshots. Without them, disconnect a
         // store so that it falls behind.
@@ -196,15 +196,15 @@ impl Runner {
             if faults.has("members") && self.now() >= members_at {
                 members_at = self.change_members(&mut change)?;
             }
-            self.go_on(true)?;
+            self.poll_clients(true)?;
             self.pass(5)?;
         }
         Ok(())
     }
 
     /// Clears all faults and waits for the pending requests to complete.
-    pub(super) fn calm(&mut self) -> Outcome {
-        self.raise_all()?;
+    pub(super) fn clear_faults(&mut self) -> Outcome {
+        self.restart_all()?;
         let settings = self.settings();
         self.set("loss_permille", 0)?;
         self.set("latency_ms_max", settings.latency_ms_min)?;
@@ -219,7 +219,7 @@ impl Runner {
             return self.check_one_key();
         }
         for nth in 0..self.clients.len() {
-            let command = self.clients[nth].look();
+            let command = self.clients[nth].read_command();
             self.give(nth, command)?;
         }
         self.finish()?;
@@ -255,7 +255,7 @@ impl Runner {
     }
 
     /// Polls each client's pending request. Idle clients send a new one if `may_begin` is set.
-    fn go_on(&mut self, may_begin: bool) -> Outcome {
+    fn poll_clients(&mut self, may_begin: bool) -> Outcome {
         let pause = PAUSE_MS * self.clients.len() as u64;
         for nth in 0..self.clients.len() {
             if let Some((command, operation)) = self.clients[nth].job.clone() {
@@ -297,7 +297,7 @@ impl Runner {
                 key: client.own_key(),
                 value,
             },
-            Mix::Scan | Mix::Append => client.look(),
+            Mix::Scan | Mix::Append => client.read_command(),
             Mix::Shared if writes => Command::Append { key: shared, value },
             Mix::Shared => Command::get(shared),
             Mix::OneKey if client.written == APPENDS => return None,
@@ -309,20 +309,20 @@ impl Runner {
     }
 
     fn finish(&mut self) -> Outcome {
-        let end = self.after_ms(2 * PATIENCE_MS);
+        let end = self.after_ms(2 * TIMEOUT_MS);
         while self.clients.iter().any(|client| client.job.is_some()) {
             if self.now() >= end {
                 return Err("request timeout".to_owned());
             }
             self.pass(5)?;
-            self.go_on(false)?;
+            self.poll_clients(false)?;
         }
         Ok(())
     }
 
     /// Checks that each append appears exactly once and that each client's appends are in order.
     fn check_one_key(&mut self) -> Outcome {
-        let CommandResult::Get { value } = self.demand(&Command::get("k"))? else {
+        let CommandResult::Get { value } = self.must_execute(&Command::get("k"))? else {
             return Err("a get returned the wrong type of result".to_owned());
         };
         let value = String::from_utf8_lossy(&value.unwrap_or_default()).into_owned();
@@ -348,7 +348,7 @@ impl Runner {
     }
 
     /// Makes the network unreliable, using the parameters of the test's course.
-    pub(super) fn disturb(&mut self) -> Outcome {
+    pub(super) fn make_unreliable(&mut self) -> Outcome {
         let settings = self.settings();
         if settings.preset == Preset::TinyKv {
             return self.set("loss_permille", LOSS.0);

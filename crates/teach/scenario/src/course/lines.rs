@@ -10,7 +10,7 @@ use types::{
 };
 
 use super::runner::{Outcome, Runner, VALUE_BYTES};
-use crate::words::{number, store};
+use crate::parse::{number, store};
 
 /// First ID of the background clients, whose requests stay pending while the test continues.
 const OTHER_CLIENT: u64 = UI_CLIENT.get() + 50;
@@ -41,7 +41,7 @@ impl Runner {
             self.names.push((name.to_owned(), store));
             return Ok(());
         }
-        let line = self.with_stores(line)?;
+        let line = self.expand_aliases(line)?;
         let words: Vec<&str> = line.split(' ').collect();
         if let Some(outcome) = self.check(&words) {
             return outcome;
@@ -57,7 +57,7 @@ impl Runner {
                 self.disconnect(away)
             }
             ["heal"] => self.disconnect(Vec::new()),
-            ["start", "all"] => self.raise_all(),
+            ["start", "all"] => self.restart_all(),
             ["start", count] => self.start(number(count)?, None),
             ["start", count, "via", via] => self.start(number(count)?, Some(store(via)?)),
             ["agree", "on", count] => self.agree(number(count)?, VALUE_BYTES),
@@ -69,11 +69,11 @@ impl Runner {
                 (0..number(times)?).try_for_each(|_| self.agree(count, VALUE_BYTES))
             }
             ["must", ref rest @ ..] => self.must(rest),
-            ["another", "client", ref rest @ ..] => self.ask_aside(rest),
+            ["another", "client", ref rest @ ..] => self.submit_in_background(rest),
             ["they", "are", "answered"] => self.answer_waiting(),
-            ["unreliable", "network"] => self.disturb(),
+            ["unreliable", "network"] => self.make_unreliable(),
             ["clients", count, ref faults @ ..] => self.work(number(count)?, faults),
-            ["calm"] => self.calm(),
+            ["calm"] => self.clear_faults(),
             ["figure", "8", rounds, "rounds", how] => self.figure_8(number(rounds)?, how),
             _ => self.scenario_line(&line),
         }
@@ -100,9 +100,9 @@ impl Runner {
             ["states", "<=", most, "bytes"] => {
                 number(most).and_then(|most| self.check_states(most))
             }
-            ["messages", "<=", most] => is_at_most(self.of_step().messages, most),
-            ["entries", "<=", most] => is_at_most(self.of_step().entries, most),
-            ["time", "<=", most, "ms"] => is_at_most(self.of_step().ms, most),
+            ["messages", "<=", most] => is_at_most(self.step_counts().messages, most),
+            ["entries", "<=", most] => is_at_most(self.step_counts().entries, most),
+            ["time", "<=", most, "ms"] => is_at_most(self.step_counts().ms, most),
             ["they", "wait"] => self.check_waiting(),
             ["each", "client", "finds", "its", "writes"] => self.check_clients(),
             ["linearizable"] => match self.frame().checks.history.verdict {
@@ -120,7 +120,7 @@ impl Runner {
     }
 
     /// Expands store aliases: `A`, `A+1` (the store after `A`), `any` and `all`.
-    fn with_stores(&mut self, line: &str) -> Outcome<String> {
+    fn expand_aliases(&mut self, line: &str) -> Outcome<String> {
         let count = self.settings().stores;
         let mut out = String::new();
         let is_part = |sign: char| sign.is_ascii_alphanumeric() || sign == '+';
@@ -154,14 +154,14 @@ impl Runner {
         match *words {
             ["put", key, "=", value] => {
                 let command = Command::put(bytes(key), bytes(value));
-                self.demand(&command).map(drop)
+                self.must_execute(&command).map(drop)
             }
             // `k100 to k199` writes `v100` to `k100`, `v101` to `k101`, and so on.
             ["put", first, "to", last] => {
                 let (first, last) = (number(&first[1..])?, number(&last[1..])?);
                 (first..=last).try_for_each(|nth| {
                     let command = Command::put(format!("k{nth}"), format!("v{nth}"));
-                    self.demand(&command).map(drop)
+                    self.must_execute(&command).map(drop)
                 })
             }
             ["append", count, "times", "to", key] => {
@@ -170,12 +170,12 @@ impl Runner {
                     .collect();
                 for piece in &pieces {
                     let (key, value) = (bytes(key), bytes(piece));
-                    self.demand(&Command::Append { key, value })?;
+                    self.must_execute(&Command::Append { key, value })?;
                 }
                 self.must_get(key, &pieces.concat())
             }
             ["get", key, "=", value] => self.must_get(key, value),
-            ["delete", key] => self.demand(&Command::delete(bytes(key))).map(drop),
+            ["delete", key] => self.must_execute(&Command::delete(bytes(key))).map(drop),
             ["add", ref on @ ..] => stores(on)?.into_iter().try_for_each(|on| self.add_peer(on)),
             [what @ ("remove" | "lead"), ref on @ ..] => {
                 let mut on = stores(on)?.into_iter();
@@ -186,14 +186,14 @@ impl Runner {
     }
 
     fn must_get(&mut self, key: &str, wanted: &str) -> Outcome {
-        match self.demand(&Command::get(bytes(key)))? {
+        match self.must_execute(&Command::get(bytes(key)))? {
             CommandResult::Get { value } if value.as_deref() == Some(wanted.as_bytes()) => Ok(()),
             other => Err(format!("{key} should be {wanted}: {other:?}")),
         }
     }
 
     /// Sends a request from a background client without waiting for the response.
-    fn ask_aside(&mut self, words: &[&str]) -> Outcome {
+    fn submit_in_background(&mut self, words: &[&str]) -> Outcome {
         let (command, via) = match *words {
             ["puts", key, "=", value, "via", via] => (Command::put(bytes(key), bytes(value)), via),
             ["gets", key, "via", via] => (Command::get(bytes(key)), via),

@@ -24,7 +24,7 @@ pub(super) type Outcome<T = ()> = Result<T, String>;
 /// Minimum duration of a step, in virtual milliseconds.
 const STEP_MS: u64 = 2_000;
 /// Default timeout, in virtual milliseconds.
-pub(super) const PATIENCE_MS: u64 = 10_000;
+pub(super) const TIMEOUT_MS: u64 = 10_000;
 /// Time allowed for an election, in virtual milliseconds.
 pub(super) const ELECTION_MS: u64 = 1_000;
 /// Time to wait for a proposal to commit before retrying it, in virtual milliseconds.
@@ -32,7 +32,7 @@ const COMMIT_MS: u64 = 2_000;
 /// Default value size.
 pub(super) const VALUE_BYTES: usize = 4;
 /// Interval between checks for stopped stores, in virtual milliseconds.
-const LOOK_MS: u64 = 250;
+const POLL_INTERVAL_MS: u64 = 250;
 
 /// The state of a running course test.
 pub(super) struct Runner {
@@ -109,7 +109,7 @@ impl Runner {
     }
 
     /// Returns the counters relative to the start of the step.
-    pub(super) fn of_step(&mut self) -> Counts {
+    pub(super) fn step_counts(&mut self) -> Counts {
         let (now, before) = (self.counts(), self.step);
         Counts {
             ms: now.ms - before.ms,
@@ -131,7 +131,7 @@ impl Runner {
 
     /// Pads the step to `STEP_MS` so that viewers can see its effect.
     pub(super) fn end_step(&mut self) -> Outcome {
-        let took = self.of_step().ms;
+        let took = self.step_counts().ms;
         self.pass(STEP_MS.saturating_sub(took))
     }
 
@@ -168,7 +168,7 @@ impl Runner {
     pub(super) fn pass(&mut self, ms: u64) -> Outcome {
         self.sim().run_ms(ms);
         let now = self.now();
-        if now.since(self.looked) < LOOK_MS * US_PER_MS {
+        if now.since(self.looked) < POLL_INTERVAL_MS * US_PER_MS {
             return Ok(());
         }
         self.looked = now;
@@ -184,16 +184,16 @@ impl Runner {
         }
     }
 
-    /// Advances time until `done` returns `true`, or fails after `PATIENCE_MS`.
+    /// Advances time until `done` returns `true`, or fails after `TIMEOUT_MS`.
     pub(super) fn wait(
         &mut self,
         what: &str,
         mut done: impl FnMut(&mut Self) -> Outcome<bool>,
     ) -> Outcome {
-        let end = self.after_ms(PATIENCE_MS);
+        let end = self.after_ms(TIMEOUT_MS);
         while !done(self)? {
             if self.now() >= end {
-                return Err(format!("{what}: timed out after {PATIENCE_MS} ms"));
+                return Err(format!("{what}: timed out after {TIMEOUT_MS} ms"));
             }
             self.pass(10)?;
         }
@@ -236,7 +236,7 @@ impl Runner {
     }
 
     /// Heals the network and restarts all crashed stores.
-    pub(super) fn raise_all(&mut self) -> Outcome {
+    pub(super) fn restart_all(&mut self) -> Outcome {
         self.disconnect(Vec::new())?;
         for store in self.frame().stores {
             if store.life == Life::Crashed {
@@ -317,8 +317,8 @@ impl Runner {
     }
 
     /// Retries a command until it succeeds or times out, like TinyKV's `MustPut`.
-    pub(super) fn demand(&mut self, command: &Command) -> Outcome<CommandResult> {
-        let end = self.after_ms(PATIENCE_MS);
+    pub(super) fn must_execute(&mut self, command: &Command) -> Outcome<CommandResult> {
+        let end = self.after_ms(TIMEOUT_MS);
         loop {
             let operation = self.submit(command.clone(), None)?;
             let state = loop {
@@ -337,7 +337,7 @@ impl Runner {
     }
 
     /// Generates a put with a unique key and a value of length `bytes`. Also returns the key.
-    fn make_up(&mut self, bytes: usize) -> (Bytes, Command) {
+    fn generate_put(&mut self, bytes: usize) -> (Bytes, Command) {
         self.made_up += 1;
         let key = Bytes::from(format!("c{:04}", self.made_up));
         let value = "x".repeat(bytes);
@@ -348,7 +348,7 @@ impl Runner {
     pub(super) fn start(&mut self, count: u64, via: Option<StoreId>) -> Outcome {
         let leader = self.leaders().last().map(|leader| leader.id);
         for _ in 0..count {
-            let (_, command) = self.make_up(VALUE_BYTES);
+            let (_, command) = self.generate_put(VALUE_BYTES);
             self.submit(command, via.or(leader))?;
         }
         Ok(())
@@ -356,8 +356,8 @@ impl Runner {
 
     /// Submits a new command to the current leader, retrying until `wanted` stores have applied it.
     pub(super) fn agree(&mut self, wanted: u64, bytes: usize) -> Outcome {
-        let end = self.after_ms(PATIENCE_MS);
-        let (key, command) = self.make_up(bytes);
+        let end = self.after_ms(TIMEOUT_MS);
+        let (key, command) = self.generate_put(bytes);
         while self.now() < end {
             let Some(leader) = self.leaders().last().map(|leader| leader.id) else {
                 self.pass(50)?;

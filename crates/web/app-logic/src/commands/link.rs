@@ -5,9 +5,10 @@ use types::{action::Action, id::StoreId};
 use super::{Definition, DisabledReason, Permission, StoreCommand};
 use crate::{
     state::{
-        State, few,
+        State,
         links::{LinkChange, Links, Way},
         page::Overlay,
+        small_sort,
     },
     update::{Msg, NetworkMsg},
 };
@@ -63,7 +64,7 @@ pub static ONE_WAY: LinkCommand = LinkCommand {
         if ways.len() == state.blocked().len() {
             return Err(DisabledReason::LinkIsSo);
         }
-        few::sort_by_key(&mut ways, |way| *way);
+        small_sort::sort_by_key(&mut ways, |way| *way);
         Ok(Msg::Act(Action::Block { ways }))
     })
 };
@@ -105,7 +106,7 @@ impl State {
     }
 
     fn with_change(&self, links: Links, change: LinkChange) -> Result<Msg, DisabledReason> {
-        match self.are_so(links, change) {
+        match self.all_have(links, change) {
             true => Err(DisabledReason::LinkIsSo),
             false => Ok(Msg::Network(NetworkMsg::ChangeLinks(links, Some(change)))),
         }

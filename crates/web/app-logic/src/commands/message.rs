@@ -44,7 +44,7 @@ pub static DELIVER: MessageCommand = MessageCommand {
     label: "action-deliver",
     shortcut: "Enter",
     toggled: Some(Toggled {
-        when: State::is_held_by_hand,
+        when: State::is_held_by_user,
         id: "release",
         icon: "play",
         label: "action-release",

@@ -4,7 +4,7 @@ use types::{action::Action, id::StoreId};
 
 use super::{Definition, DisabledReason, Group, LINK_MENU, Permission, StoreCommand, Toggled};
 use crate::{
-    state::{State, few, page::Tool},
+    state::{State, page::Tool, small_sort},
     update::{Msg, NetworkMsg},
 };
 
@@ -69,11 +69,13 @@ pub static ISOLATE: StoreCommand = StoreCommand {
     icon: "partition",
     label: "action-isolate",
     shortcut: "X",
-    ..Definition::new(|state, store| match state.parted(|other| *other == store) {
-        Some(_) => Ok(Msg::Network(NetworkMsg::Isolate(store))),
-        None if state.stores().len() < 2 => Err(DisabledReason::LastStore),
-        None => Err(DisabledReason::Alone),
-    })
+    ..Definition::new(
+        |state, store| match state.split_groups(|other| *other == store) {
+            Some(_) => Ok(Msg::Network(NetworkMsg::Isolate(store))),
+            None if state.stores().len() < 2 => Err(DisabledReason::LastStore),
+            None => Err(DisabledReason::Alone),
+        },
+    )
 };
 
 /// Drops everything that a store sends. It still receives.
@@ -104,7 +106,7 @@ impl State {
             let others = stores.iter().filter(|to| **to != from && fits(from, **to));
             ways.extend(others.map(|to| (from, *to)));
         }
-        few::sort_by_key(&mut ways, |way| *way);
+        small_sort::sort_by_key(&mut ways, |way| *way);
         ways.dedup();
         Action::Block { ways }
     }
@@ -117,7 +119,7 @@ impl State {
         if !self.is_scheduler_cut() {
             ways.extend(self.scheduler_ways());
         }
-        few::sort_by_key(&mut ways, |way| *way);
+        small_sort::sort_by_key(&mut ways, |way| *way);
         Action::Block { ways }
     }
 }

@@ -65,7 +65,7 @@ pub static TRANSFER_LEADER: StoreCommand = StoreCommand {
     ..Definition::new(|state, to| {
         let region = state.shown_region()?;
         let peer = state.voter_on(region, to)?.id;
-        state.must_be_awake(to)?;
+        state.ensure_not_paused(to)?;
         state.must_not_lead(to)?;
         let region = region.id;
         Ok(Msg::Act(match state.through()? {
@@ -90,7 +90,7 @@ pub static CAMPAIGN: StoreCommand = StoreCommand {
     ..Definition::new(|state, store| {
         let region = state.shown_region()?;
         state.voter_on(region, store)?;
-        state.must_be_awake(store)?;
+        state.ensure_not_paused(store)?;
         // A deposed leader may not know of its successor.
         match state.store(store).map(|own| (own.peer, own.role)) {
             Some((None, _)) => Err(DisabledReason::PeerPending),
@@ -240,7 +240,7 @@ impl State {
         }
         self.members_change()?;
         self.scheduler_up()?;
-        self.must_be_awake(store)
+        self.ensure_not_paused(store)
     }
 
     /// Checks that the members of this cluster can change.
@@ -284,7 +284,7 @@ impl State {
         if !is_majority(existing.count(), voters.len()) {
             return Err(DisabledReason::VotersGone);
         }
-        match is_majority(self.votes_at_hand(voters), voters.len()) {
+        match is_majority(self.running_voters(voters), voters.len()) {
             true => Ok(()),
             false => Err(DisabledReason::TooFewLeft),
         }
@@ -298,7 +298,7 @@ impl State {
     }
 
     pub(super) fn scheduler_up(&self) -> Result<(), DisabledReason> {
-        match self.life(StoreId::SCHEDULER) {
+        match self.process_state(StoreId::SCHEDULER) {
             None => Err(DisabledReason::NoScheduler),
             Some(life) if is_alive(&life) => Ok(()),
             Some(Life::Starting) => Err(DisabledReason::SchedulerStarting),
@@ -313,7 +313,7 @@ impl State {
     ///
     /// Returns the reason why the scheduler cannot act.
     pub(crate) fn scheduler_acts(&self) -> Result<(), DisabledReason> {
-        if self.life(StoreId::SCHEDULER) == Some(Life::Paused) {
+        if self.process_state(StoreId::SCHEDULER) == Some(Life::Paused) {
             return Err(DisabledReason::SchedulerPaused);
         }
         if self.is_scheduler_cut() {
@@ -334,7 +334,7 @@ impl State {
     }
 
     pub(super) fn must_be_up(&self, store: StoreId) -> Result<(), DisabledReason> {
-        match self.life(store) {
+        match self.process_state(store) {
             Some(life) if is_alive(&life) => Ok(()),
             Some(Life::Starting) => Err(DisabledReason::Starting),
             Some(_) | None => Err(DisabledReason::Down),
@@ -342,9 +342,9 @@ impl State {
     }
 
     /// Checks that the store runs and is not paused.
-    fn must_be_awake(&self, store: StoreId) -> Result<(), DisabledReason> {
+    fn ensure_not_paused(&self, store: StoreId) -> Result<(), DisabledReason> {
         self.must_be_up(store)?;
-        match self.life(store) {
+        match self.process_state(store) {
             Some(Life::Paused) => Err(DisabledReason::Paused),
             _ => Ok(()),
         }

@@ -289,7 +289,7 @@ fn down_or_paused_stores_do_not_count_for_quorum() {
         store.expect("it is there").life = life;
         let state = page(frame);
         assert!(!state.has_quorum(&[S1, S2]));
-        assert_eq!((state.votes_at_hand(&[S1, S2]), state.voters()), (1, 3));
+        assert_eq!((state.running_voters(&[S1, S2]), state.voters()), (1, 3));
     }
 }
 
@@ -318,7 +318,7 @@ fn empty_region_splits_only_at_key() {
 }
 
 #[test]
-fn a_replica_is_not_added_where_the_scheduler_would_remove_it_at_once() {
+fn add_peer_is_disabled_at_replica_target() {
     let refused = |change: &dyn Fn(&mut Frame)| {
         let mut frame = two_regions();
         change(&mut frame);
@@ -337,7 +337,7 @@ fn a_replica_is_not_added_where_the_scheduler_would_remove_it_at_once() {
 }
 
 #[test]
-fn what_the_scheduler_cannot_have_done_yet_says_what_it_waits_for() {
+fn blocked_operator_reports_reason() {
     let told = |change: &dyn Fn(&mut Frame)| {
         let mut frame = two_regions();
         change(&mut frame);
@@ -392,7 +392,7 @@ fn split_key_typed_before_render_is_kept() {
 }
 
 #[test]
-fn a_store_that_was_wiped_stands_where_it_stood_and_its_lost_vote_beside_it() {
+fn wiped_store_keeps_position_and_vote() {
     let mut frame = two_regions();
     let mut state = page(frame.clone());
     let before = state.geometry();

@@ -290,7 +290,7 @@ fn crash_at(
 }
 
 fn is_paused(state: &State, store: StoreId) -> bool {
-    state.life(store) == Some(Life::Paused)
+    state.process_state(store) == Some(Life::Paused)
 }
 
 fn is_full(state: &State, store: StoreId) -> bool {
@@ -314,7 +314,7 @@ fn drift(state: &State, store: StoreId, rate: ClockRate) -> Msg {
 
 impl State {
     fn must_be_down(&self, store: StoreId) -> Result<(), DisabledReason> {
-        match self.life(store) {
+        match self.process_state(store) {
             Some(Life::Crashed | Life::Stopped(_)) => Ok(()),
             Some(Life::Starting) => Err(DisabledReason::Starting),
             _ => Err(DisabledReason::Up),

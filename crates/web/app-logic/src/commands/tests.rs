@@ -464,7 +464,7 @@ fn queued_action_sees_result_of_previous_action() {
     let mut receive = |message| state.update(Event::Conductor(Box::new(message)), 0.0);
     let [no, yes] = answers.map(|result| FromConductor::Acted { ask, result });
     receive(no);
-    assert_eq!(state.life(S2), Some(Life::Up));
+    assert_eq!(state.process_state(S2), Some(Life::Up));
     let mut receive = |message| state.update(Event::Conductor(Box::new(message)), 0.0);
     receive(yes);
     for ask in 0..100 {
@@ -472,7 +472,10 @@ fn queued_action_sees_result_of_previous_action() {
         receive(FromConductor::Acted { ask, result });
     }
     receive(FromConductor::Frame(Box::new(scheduled())));
-    assert_eq!((state.life(S1), state.is_cut()), (Some(Life::Up), false));
+    assert_eq!(
+        (state.process_state(S1), state.is_cut()),
+        (Some(Life::Up), false)
+    );
 }
 
 fn state_set(name: &str) -> Action {

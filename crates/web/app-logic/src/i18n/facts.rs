@@ -658,7 +658,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_broken_rule_does_is_told_with_the_numbers_that_it_rests_on() {
+    fn fact_text_states_evidence() {
         let peers = frame(0).region.peers;
         let words = locale(Lang::En);
         let say = |fact: &RaftFact| words.say(&raft(fact, &peers, 50));
@@ -707,7 +707,7 @@ mod tests {
     }
 
     #[test]
-    fn a_start_tells_what_the_disk_held() {
+    fn started_fact_shows_incarnation() {
         let started = FactBody::Started {
             incarnation: Incarnation::new(2),
             peer: PeerId::new(11),

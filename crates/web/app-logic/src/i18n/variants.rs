@@ -48,13 +48,13 @@ pub const fn role_key(role: Role) -> &'static str {
 
 /// The name of a store's process state.
 #[must_use]
-pub fn life(life: &Life) -> &'static str {
-    name_of(life_key(life))
+pub fn process_state(life: &Life) -> &'static str {
+    name_of(process_state_key(life))
 }
 
 /// The locale key of a store's process state.
 #[must_use]
-pub const fn life_key(life: &Life) -> &'static str {
+pub const fn process_state_key(life: &Life) -> &'static str {
     match life {
         Life::Starting => "life-starting",
         Life::Up => "life-up",

@@ -126,13 +126,13 @@ mod tests {
 
     #[test]
     fn differing_stores_are_marked_in_both_runs() {
-        let film = |commit| {
+        let replay_frames = |commit| {
             let mut later = frame(900_000);
             later.stores[1].commit = LogIndex::new(commit);
             vec![frame(1_000), later]
         };
         let compared = Compared {
-            films: [film(7), film(6)],
+            films: [replay_frames(7), replay_frames(6)],
             difference: None,
         };
         let mut comparison = Comparison::new(compared, &page(frame(1_000)));

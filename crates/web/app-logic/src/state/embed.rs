@@ -13,7 +13,7 @@ use super::{
     files::is_file,
     host::Budget,
     past::ScenePart,
-    setup::{Setup, SetupError, resembled},
+    setup::{Setup, SetupError, closest_parameter},
 };
 use crate::i18n::format::clip;
 
@@ -153,7 +153,7 @@ impl Setup {
             }
             "show" => {
                 let all = "stage, timeline, log, client, inspector, controls";
-                let parts = self.choice(name, text, |text| words_of(&PARTS, text), all);
+                let parts = self.choice(name, text, |text| parse_names(&PARTS, text), all);
                 self.options.parts = parts.unwrap_or_default();
             }
             "allow" => {
@@ -200,7 +200,7 @@ impl Setup {
             return;
         }
         let known = names.iter().enumerate().filter(|(nth, name)| {
-            names[..*nth].contains(name) && resembled(name) == Some(name.as_str())
+            names[..*nth].contains(name) && closest_parameter(name) == Some(name.as_str())
         });
         let twice = known.map(|(_, name)| SetupError::Twice(name.clone()));
         self.errors.extend(twice);
@@ -226,7 +226,7 @@ fn find<T: Copy>(all: &[(&str, T)], name: &str) -> Option<T> {
 }
 
 /// Looks up a space-separated list of names. Returns `None` if it is empty or a name is unknown.
-fn words_of<T: Copy>(all: &[(&str, T)], names: &str) -> Option<Vec<T>> {
+fn parse_names<T: Copy>(all: &[(&str, T)], names: &str) -> Option<Vec<T>> {
     let names = names.split_whitespace().map(|name| find(all, name));
     let values: Option<Vec<T>> = names.collect();
     values.filter(|values| !values.is_empty())
@@ -343,7 +343,7 @@ mod tests {
 
     #[test]
     fn invalid_embed_parameters_are_reported() {
-        let address = |text: &str| {
+        let url = |text: &str| {
             let pairs = text.split('&').filter_map(|pair| pair.split_once('='));
             let pairs: Vec<(&str, &str)> = [("embed", "1")].into_iter().chain(pairs).collect();
             parse(&pairs)
@@ -366,12 +366,12 @@ mod tests {
             "bug=half_commits",
             "test=TestReElection2A",
         ] {
-            let errors = address(text).errors;
+            let errors = url(text).errors;
             assert_eq!(errors.len(), 1, "{text}: {errors:?}");
         }
         // An attribute without a value.
-        assert!(address("pre_vote=").settings.pre_vote.or(false));
-        assert_eq!(address("utm_source=a&utm_source=b").errors, []);
+        assert!(url("pre_vote=").settings.pre_vote.or(false));
+        assert_eq!(url("utm_source=a&utm_source=b").errors, []);
     }
 
     #[test]

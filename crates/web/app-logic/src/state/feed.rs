@@ -21,7 +21,7 @@ use super::links::Way;
 /// Maximum number of lines kept.
 pub const LINES: usize = 4_000;
 /// Number of recent lines searched for a repeated event.
-const NEAR: usize = 12;
+const GROUP_WINDOW: usize = 12;
 /// Number of disk activity samples kept per store.
 pub const SAMPLES: usize = 11;
 /// Virtual microseconds between two samples.
@@ -126,7 +126,7 @@ impl Line {
 
 /// The key by which similar events are grouped into one line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Alike {
+enum GroupKey {
     Role(Role, Option<PeerId>),
     Vote(PeerId, Discriminant<VoteVerdict>),
     Other(Discriminant<RaftFact>),
@@ -134,21 +134,21 @@ enum Alike {
 }
 
 /// The key for grouping similar facts, or `None` if `fact` always gets its own line.
-fn alike(fact: &FactFrame) -> Option<(StoreId, RegionId, Alike)> {
+fn group_key(fact: &FactFrame) -> Option<(StoreId, RegionId, GroupKey)> {
     let alike = match &fact.fact.body {
-        FactBody::Proposed { .. } => Alike::Proposed,
+        FactBody::Proposed { .. } => GroupKey::Proposed,
         FactBody::Raft(fact) => match fact {
             RaftFact::RoleChanged { role, leader, .. } if *role != Role::Leader => {
-                Alike::Role(*role, *leader)
+                GroupKey::Role(*role, *leader)
             }
             RaftFact::VoteDecided {
                 candidate, verdict, ..
-            } => Alike::Vote(*candidate, discriminant(verdict)),
+            } => GroupKey::Vote(*candidate, discriminant(verdict)),
             RaftFact::Committed { .. }
             | RaftFact::ConflictsDeleted { .. }
             | RaftFact::Compacted { .. }
             | RaftFact::SnapshotSent { .. }
-            | RaftFact::AppendRefused { .. } => Alike::Other(discriminant(fact)),
+            | RaftFact::AppendRefused { .. } => GroupKey::Other(discriminant(fact)),
             _ => return None,
         },
         _ => return None,
@@ -196,7 +196,7 @@ impl Feed {
         if frame.facts_skipped > 0 {
             self.push(frame.now, What::Skipped(frame.facts_skipped));
         }
-        for fact in frame.facts.iter().filter(|fact| is_told(&fact.fact.body)) {
+        for fact in frame.facts.iter().filter(|fact| is_listed(&fact.fact.body)) {
             self.fact(fact);
         }
         self.sample(frame);
@@ -255,15 +255,15 @@ impl Feed {
 
     /// Adds a fact to the line of the same event, or in a new line.
     fn fact(&mut self, fact: &FactFrame) {
-        let new = alike(fact);
-        for line in self.lines.iter_mut().take(NEAR) {
+        let new = group_key(fact);
+        for line in self.lines.iter_mut().take(GROUP_WINDOW) {
             let before = match &mut line.what {
                 What::Fact(before) => before,
                 // These lines only mean that this computer is busy.
                 What::Late(_) | What::Skipped(_) => continue,
                 What::Action(_) | What::Ways { .. } => break,
             };
-            let old = alike(before);
+            let old = group_key(before);
             if new.is_none() || old.is_none() {
                 break;
             }
@@ -309,7 +309,7 @@ impl Feed {
 }
 
 /// Whether a fact gets a line. Facts that every write causes do not.
-fn is_told(body: &FactBody) -> bool {
+fn is_listed(body: &FactBody) -> bool {
     match body {
         FactBody::Started { .. }
         | FactBody::Proposed { .. }

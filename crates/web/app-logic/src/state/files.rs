@@ -72,14 +72,14 @@ impl Setup {
 
     /// The URL that opens the exercise in `file`.
     #[must_use]
-    pub fn exercise_address(&self, file: &str) -> String {
+    pub fn exercise_url(&self, file: &str) -> String {
         let setup = Self {
             simulated: Some(true),
             ..self.clone()
         };
         let cluster = cluster_named(EXERCISE).unwrap_or_else(|_| self.named.clone());
         let goal = parameter("goal", self.options.goal.as_deref());
-        setup.address(&cluster, usual()) + &parameter("scenario", Some(file)) + &goal
+        setup.url(&cluster, usual()) + &parameter("scenario", Some(file)) + &goal
     }
 
     /// This setup without its exercise options.
@@ -113,7 +113,7 @@ impl State {
 
     /// Whether the link to the shown moment is the solution of an exercise.
     #[must_use]
-    pub fn can_hand_in(&self) -> bool {
+    pub fn can_submit(&self) -> bool {
         self.host.is_reached == Some(true) && self.past.is_none()
     }
 }

@@ -7,7 +7,7 @@ use std::f64::consts::TAU;
 
 use types::id::StoreId;
 
-use super::{angle, few};
+use super::{angle, small_sort};
 
 /// A point or a direction.
 #[derive(Debug, Clone, Copy, PartialEq, Default)]
@@ -109,7 +109,7 @@ pub struct Geometry {
 /// The lateral offset of a message from its link, in pixels. Each direction uses its own side.
 pub const LANE: f64 = 8.0;
 /// With more stores than this, store cards show less.
-pub const CROWD: usize = 5;
+pub const COMPACT_ABOVE: usize = 5;
 /// Maximum number of stores that an island lays out in a single arc.
 const ARC: usize = 4;
 const PARTITION: f64 = 14.0;
@@ -150,7 +150,7 @@ impl Geometry {
         } else {
             geometry.places = ring(room, center, radius, stores);
         }
-        few::sort_by_key(&mut geometry.places, |place| place.store);
+        small_sort::sort_by_key(&mut geometry.places, |place| place.store);
         geometry
     }
 
@@ -243,9 +243,9 @@ impl Geometry {
         let place = |store: &StoreId| stores.iter().position(|one| one == store);
         let mut groups: Vec<Vec<StoreId>> = cut.to_vec();
         for group in &mut groups {
-            few::sort_by_key(group, place);
+            small_sort::sort_by_key(group, place);
         }
-        few::sort_by_key(&mut groups, |group| {
+        small_sort::sort_by_key(&mut groups, |group| {
             (group.len(), group.first().and_then(place))
         });
         let gap = PARTITION + 2.0 * 11.0;
@@ -330,7 +330,7 @@ fn dial_scale(room: Room, stores: usize, top: f64, bottom: f64) -> f64 {
         _ => 0.78,
     };
     // A crowded small ring needs space for the names between its dials.
-    let has_names = room.small && stores > CROWD;
+    let has_names = room.small && stores > COMPACT_ABOVE;
     let height = (room.height - top - bottom) / if has_names { 520.0 } else { 440.0 };
     let width = room.width / if room.small { 540.0 } else { 860.0 };
     crowd.min(height.min(width) * 1.12).max(0.46)

@@ -9,15 +9,15 @@ use types::{
 };
 
 /// Real milliseconds between two rounds of queries while virtual time passes.
-const EVERY_MS: f64 = 250.0;
+const POLL_INTERVAL_MS: f64 = 250.0;
 /// Real milliseconds between two rounds while virtual time is paused. A disk may still finish its
 /// work.
 const IDLE_MS: f64 = 1_000.0;
 /// An unanswered query is sent again after this many real milliseconds.
-const GIVE_UP_MS: f64 = 2_000.0;
+const QUERY_TIMEOUT_MS: f64 = 2_000.0;
 /// Unanswered queries tolerated before a running store is shown as unresponsive. The machine may
 /// just be busy.
-const HICCUPS: u32 = 8;
+const MAX_MISSED_QUERIES: u32 = 8;
 
 /// A tab of the inspector.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
@@ -101,9 +101,9 @@ impl Inspector {
     /// that changes with the store's process state.
     pub fn due(&mut self, store: StoreId, seen: (EventId, u64), real_ms: f64) -> Vec<Query> {
         let waited = real_ms - self.asked_ms;
-        let waiting = !self.waiting.is_empty() && waited < GIVE_UP_MS;
+        let waiting = !self.waiting.is_empty() && waited < QUERY_TIMEOUT_MS;
         let idle = self.asked_at == Some(seen) && waited < IDLE_MS;
-        if waiting || waited < EVERY_MS || idle {
+        if waiting || waited < POLL_INTERVAL_MS || idle {
             return Vec::new();
         }
         self.asked_ms = real_ms;
@@ -142,7 +142,7 @@ impl Inspector {
             Ok(Answer::Rows(rows)) => self.rows = Some(rows),
             Ok(Answer::Hashes(hashes)) => self.hashes = Some(hashes),
             Ok(Answer::Recording(_) | Answer::Disks(_)) => return false,
-            Err(_) if is_hiccup && self.hiccups < HICCUPS => self.hiccups += 1,
+            Err(_) if is_hiccup && self.hiccups < MAX_MISSED_QUERIES => self.hiccups += 1,
             Err(error) => self.silent = Some(error),
         }
         true
@@ -193,7 +193,7 @@ mod tests {
     #[test]
     fn running_store_is_silent_after_repeated_timeouts() {
         let mut inspector = Inspector::default();
-        for ask in 0..=HICCUPS {
+        for ask in 0..=MAX_MISSED_QUERIES {
             assert_eq!(inspector.silent, None, "after {ask}");
             inspector.asked(ask);
             inspector.answer(ask, Err(QueryError::Silent { store: STORE }), true);

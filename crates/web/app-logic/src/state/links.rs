@@ -100,7 +100,7 @@ impl State {
 
     /// Whether all these links have this property.
     #[must_use]
-    pub fn are_so(&self, links: Links, change: LinkChange) -> bool {
+    pub fn all_have(&self, links: Links, change: LinkChange) -> bool {
         let mut ways = self.ways(links).into_iter();
         ways.all(|way| change.on(self.plan(way)) == self.plan(way))
     }
@@ -109,7 +109,7 @@ impl State {
     /// it already. `None` resets all properties.
     pub(crate) fn change_links(&self, links: Links, change: Option<LinkChange>) -> Vec<Action> {
         let usual = LinkPlan::of(&self.settings());
-        let is_so = change.is_some_and(|change| self.are_so(links, change));
+        let is_so = change.is_some_and(|change| self.all_have(links, change));
         let changed = |way: Way| {
             let mut plan = self.plan(way);
             match change {

@@ -48,7 +48,7 @@ impl State {
 
     /// Whether the user holds a message.
     #[must_use]
-    pub fn is_held_by_hand(&self, picked: MessageKey) -> bool {
+    pub fn is_held_by_user(&self, picked: MessageKey) -> bool {
         let held = self.message(picked).and_then(|message| message.held);
         held.is_some_and(|held| held.by == Holder::Hand)
     }

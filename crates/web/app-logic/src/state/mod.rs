@@ -9,7 +9,6 @@ pub mod decimals;
 pub mod embed;
 pub mod explanation;
 pub mod feed;
-pub mod few;
 pub mod files;
 pub mod finder;
 pub mod geometry;
@@ -35,6 +34,7 @@ pub mod search;
 pub mod setting_groups;
 pub mod settings_form;
 pub mod setup;
+pub mod small_sort;
 pub mod speed;
 pub mod spots;
 pub mod stalls;
@@ -483,12 +483,12 @@ impl State {
             next_ask: 1,
             next_notice: 1,
         };
-        state.follow_address()
+        state.follow_url()
     }
 
     /// Reports ignored URL parameters, and opens the symptom finder if the URL has a symptom or a
     /// bug.
-    fn follow_address(mut self) -> Self {
+    fn follow_url(mut self) -> Self {
         if !self.setup.ignored.is_empty() {
             self.notify(PageNotice::Ignored(self.setup.ignored.clone()));
         }
@@ -505,7 +505,7 @@ impl State {
     #[must_use]
     pub fn settings(&self) -> Settings {
         match &self.frame {
-            Some(frame) => self.with_ordered(frame.settings),
+            Some(frame) => self.with_pending(frame.settings),
             None => self.setup.settings,
         }
     }
@@ -615,15 +615,15 @@ impl State {
     pub fn has_quorum(&self, stores: &[StoreId]) -> bool {
         match self.joint_votes(stores) {
             Some(sets) => sets.iter().all(|(votes, of)| is_majority(*votes, *of)),
-            None => self.votes_at_hand(stores) >= self.quorum(),
+            None => self.running_voters(stores) >= self.quorum(),
         }
     }
 
     /// The number of running voters of the shown region among `stores`.
     #[must_use]
-    pub fn votes_at_hand(&self, stores: &[StoreId]) -> usize {
+    pub fn running_voters(&self, stores: &[StoreId]) -> usize {
         let mut running = stores.to_vec();
-        running.retain(|store| matches!(self.life(*store), Some(Life::Up | Life::Late)));
+        running.retain(|store| matches!(self.process_state(*store), Some(Life::Up | Life::Late)));
         self.votes_of(&running)
     }
 
@@ -647,7 +647,7 @@ impl State {
         };
         let mut stores: Vec<StoreId> = region.peers.iter().map(|peer| peer.store).collect();
         stores.retain(|store| !self.is_learner(*store));
-        few::sort_by_key(&mut stores, |store| *store);
+        small_sort::sort_by_key(&mut stores, |store| *store);
         stores
     }
 }

@@ -11,7 +11,7 @@ impl State {
     /// Splits each current group into the stores that match `far` and the rest. Returns `None` if
     /// no group is split.
     #[must_use]
-    pub fn parted(&self, far: impl Fn(&StoreId) -> bool) -> Option<Vec<Vec<StoreId>>> {
+    pub fn split_groups(&self, far: impl Fn(&StoreId) -> bool) -> Option<Vec<Vec<StoreId>>> {
         let whole = [self.stores()];
         let groups = match self.cut() {
             groups if groups.len() > 1 => groups,
@@ -28,7 +28,7 @@ impl State {
     /// The groups that the partition being drawn would create, or `None` if it separates no stores.
     #[must_use]
     pub fn partition_groups(&self) -> Option<Vec<Vec<StoreId>>> {
-        self.parted(|store| self.partition.far_side.contains(store))
+        self.split_groups(|store| self.partition.far_side.contains(store))
     }
 
     /// The line being drawn, or `None` while it is short enough to count as a click.
@@ -86,7 +86,9 @@ mod tests {
                 frame.into()
             });
             let store = StoreId::new(store);
-            groups = state.parted(|one| *one == store).expect("it has company");
+            groups = state
+                .split_groups(|one| *one == store)
+                .expect("it has company");
         }
         assert_eq!(groups, numbered(&[&[1, 2], &[3], &[4], &[5]]));
     }

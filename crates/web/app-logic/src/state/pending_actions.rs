@@ -66,7 +66,7 @@ impl State {
         }
     }
 
-    pub(crate) fn note_order(&mut self, ask: AskId, action: &Action) {
+    pub(crate) fn add_pending(&mut self, ask: AskId, action: &Action) {
         let (action, is_done) = (action.clone(), false);
         self.pending_actions.push(PendingAction {
             ask,
@@ -76,7 +76,7 @@ impl State {
     }
 
     /// Handles the conductor's response to an action. The next frame shows its result.
-    pub(crate) fn order_answered(&mut self, ask: AskId, is_taken: bool) {
+    pub(crate) fn acknowledge(&mut self, ask: AskId, is_taken: bool) {
         self.pending_actions
             .retain(|order| is_taken || order.ask != ask);
         let answered = self
@@ -87,7 +87,7 @@ impl State {
     }
 
     /// Drops the pending actions that a new frame reflects.
-    pub(crate) fn forget_shown_orders(&mut self) {
+    pub(crate) fn drop_applied(&mut self) {
         self.pending_actions.retain(|order| !order.is_done);
         self.age_pending_speed();
     }
@@ -103,7 +103,7 @@ impl State {
     /// The process state of a store or the scheduler, or `None` if it does not exist. A machine
     /// that is late only briefly counts as running.
     #[must_use]
-    pub fn life(&self, machine: StoreId) -> Option<Life> {
+    pub fn process_state(&self, machine: StoreId) -> Option<Life> {
         // In a student's cluster, the first server has the same id as the scheduler.
         let life = match self.store(machine) {
             Some(store) => &store.life,
@@ -138,7 +138,7 @@ impl State {
     }
 
     /// `settings` with the changes that are still pending.
-    pub(crate) fn with_ordered(&self, mut settings: Settings) -> Settings {
+    pub(crate) fn with_pending(&self, mut settings: Settings) -> Settings {
         for order in &self.pending_actions {
             if let Action::Set { name, value } = &order.action
                 && let Ok(spec) = SettingSpec::named(name)

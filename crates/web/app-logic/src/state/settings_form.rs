@@ -28,7 +28,7 @@ impl SettingsForm {
     }
 
     /// Discards texts that equal the current settings.
-    pub fn forget_what_holds(&mut self, in_force: Settings) {
+    pub fn drop_unchanged(&mut self, in_force: Settings) {
         let untouched = Self::default();
         self.touched
             .retain(|(name, text)| untouched.text(name, in_force) != *text);

@@ -183,7 +183,7 @@ impl Setup {
             }
         }
         setup.check_embed(&names);
-        setup.film_scene();
+        setup.record_scene();
         match settings.validate() {
             Ok(settings) => setup.settings = settings,
             Err(error) => setup.errors.push(SetupError::Setting(error)),
@@ -210,7 +210,7 @@ impl Setup {
     }
 
     /// A full page plays a scene as a recording and keeps its own cluster. An embed runs it live.
-    fn film_scene(&mut self) {
+    fn record_scene(&mut self) {
         if !self.embed {
             let scene = self.options.scenario.take();
             self.run = scene.map(|scene| OtherRun::Scene(scene.to_owned()));
@@ -254,7 +254,7 @@ impl Setup {
     }
 
     fn setting(&mut self, settings: &mut Settings, name: &str, text: &str) {
-        match (SettingSpec::named(name), resembled(name)) {
+        match (SettingSpec::named(name), closest_parameter(name)) {
             (Ok(spec), _) => {
                 if !self.asked.contains(&spec.name) {
                     self.asked.push(spec.name);
@@ -302,8 +302,8 @@ impl Setup {
 
     /// The URL that opens `cluster` with `settings` in this kind of page. Omits invalid parameters.
     #[must_use]
-    pub fn address(&self, cluster: &ClusterName, settings: Settings) -> String {
-        let mut text = address(cluster.as_str(), settings);
+    pub fn url(&self, cluster: &ClusterName, settings: Settings) -> String {
+        let mut text = url(cluster.as_str(), settings);
         let own_raft = if self.own_raft_lesson { "lesson" } else { "1" };
         let own = [
             ("embed", self.embed.then_some("1")),
@@ -332,28 +332,28 @@ impl Setup {
     /// The URL of a lesson, or of the default cluster for `None`. Lessons restart their cluster, so
     /// they use a separate one.
     #[must_use]
-    pub fn lesson_address(&self, lesson: Option<&str>) -> String {
+    pub fn lesson_url(&self, lesson: Option<&str>) -> String {
         match lesson {
-            Some(_) => self.lessons_address() + &parameter("lesson", lesson),
-            None => self.plain_address(DEFAULT_CLUSTER),
+            Some(_) => self.lessons_url() + &parameter("lesson", lesson),
+            None => self.plain_url(DEFAULT_CLUSTER),
         }
     }
 
     /// The URL of the lesson cluster, with no lesson open.
     #[must_use]
-    pub fn lessons_address(&self) -> String {
-        self.plain_address("lesson")
+    pub fn lessons_url(&self) -> String {
+        self.plain_url("lesson")
     }
 
-    fn plain_address(&self, name: &str) -> String {
+    fn plain_url(&self, name: &str) -> String {
         let cluster = cluster_named(name).unwrap_or_else(|_| self.named.clone());
-        self.without_exercise().address(&cluster, usual())
+        self.without_exercise().url(&cluster, usual())
     }
 
     /// The URL that plays a course test.
     #[must_use]
-    pub fn test_address(&self, name: &str) -> String {
-        format!("{}&test={name}", self.address(&self.named, usual()))
+    pub fn test_url(&self, name: &str) -> String {
+        format!("{}&test={name}", self.url(&self.named, usual()))
     }
 
     /// The settings in the URL that differ from `in_force`, with their values from the URL.
@@ -372,9 +372,9 @@ impl Setup {
     #[must_use]
     pub fn beside(&self) -> ClusterName {
         if self.is_new {
-            return a_new_one();
+            return generated_name();
         }
-        let text = address(self.named.as_str(), self.settings);
+        let text = url(self.named.as_str(), self.settings);
         let text = text.trim_start_matches("?cluster=");
         let name = text.replace(|sign: char| !sign.is_ascii_alphanumeric(), "-");
         cluster_named(&name).unwrap_or_else(|_| hashed("cluster", text))
@@ -382,7 +382,7 @@ impl Setup {
 
     /// Switches an embed to its next cluster because the current one is open elsewhere. Returns
     /// `false` if none is left.
-    pub fn next_place(&mut self) -> bool {
+    pub fn next_slot(&mut self) -> bool {
         if !self.embed {
             return false;
         }
@@ -393,7 +393,7 @@ impl Setup {
         };
         let next: u32 = place + 1;
         let found = ClusterName::try_from(format!("{stem}-at-{next}")).ok();
-        match found.filter(|_| next <= PLACES) {
+        match found.filter(|_| next <= MAX_EMBED_SLOTS) {
             Some(cluster) => {
                 self.cluster = cluster;
                 true
@@ -432,7 +432,7 @@ fn bug_name(text: &str) -> Option<String> {
 }
 
 /// Maximum number of embeds with the same URL that can be open at once.
-const PLACES: u32 = 16;
+const MAX_EMBED_SLOTS: u32 = 16;
 
 /// The name prefix of embed clusters.
 const EMBED: &str = "embed";
@@ -440,7 +440,7 @@ const EMBED: &str = "embed";
 /// The cluster of an embed. Its own name keeps it apart from the clusters of tabs, and from embeds
 /// with other settings.
 fn embedded(cluster: &str, settings: Settings) -> ClusterName {
-    hashed(EMBED, &address(cluster, settings))
+    hashed(EMBED, &url(cluster, settings))
 }
 
 /// A name made from `stem` and the hash of `text`.
@@ -453,7 +453,7 @@ fn hashed(stem: &str, text: &str) -> ClusterName {
 }
 
 /// The parameter that `name` probably misspells.
-pub(super) fn resembled(name: &str) -> Option<&'static str> {
+pub(super) fn closest_parameter(name: &str) -> Option<&'static str> {
     let plain = name.to_ascii_lowercase().replace('-', "_");
     let known = TABLE.iter().map(|spec| spec.name).chain(OWN);
     let known = known.chain(embed::PARAMETERS);
@@ -495,7 +495,7 @@ pub(crate) const REPLICAS: &str = "replicas";
 
 /// A placeholder name that makes the conductor generate one.
 #[must_use]
-pub fn a_new_one() -> ClusterName {
+pub fn generated_name() -> ClusterName {
     cluster_named(NEW_CLUSTER).unwrap_or_else(|error| panic!("{error}"))
 }
 
@@ -544,7 +544,7 @@ pub fn changes(mut from: Settings, to: Settings) -> Vec<(&'static str, u64)> {
 /// The query string that opens `cluster` with `settings`. Only includes settings that differ from
 /// [`usual`].
 #[must_use]
-pub fn address(cluster: &str, settings: Settings) -> String {
+pub fn url(cluster: &str, settings: Settings) -> String {
     let mut text = format!("?cluster={cluster}");
     for spec in TABLE {
         match settings.get(spec.name) {

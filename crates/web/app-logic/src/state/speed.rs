@@ -6,9 +6,9 @@ use types::frame::{Frame, Owed};
 use crate::state::State;
 
 /// How long the speed must stay low, or recovered, before the page shows it, in real milliseconds.
-const LASTS_MS: f64 = 1_500.0;
+const DEBOUNCE_MS: f64 = 1_500.0;
 /// Minimum interval between updates of the shown speed, in real milliseconds.
-const TOLD_MS: f64 = 1_000.0;
+const UPDATE_INTERVAL_MS: f64 = 1_000.0;
 
 /// Virtual time runs slower than requested.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -39,10 +39,10 @@ impl SpeedMonitor {
         if !pace.running {
             self.slow = None;
         }
-        if real_ms - self.since_ms < LASTS_MS {
+        if real_ms - self.since_ms < DEBOUNCE_MS {
             return;
         }
-        let is_told = |slow: &Slow| real_ms - slow.told_ms < TOLD_MS;
+        let is_told = |slow: &Slow| real_ms - slow.told_ms < UPDATE_INTERVAL_MS;
         if !is_behind {
             self.slow = None;
         } else if !self.slow.as_ref().is_some_and(is_told) {

@@ -31,7 +31,7 @@ const TRACES: usize = 1_500;
 /// Maximum number of marks kept.
 const MARKS: usize = 160;
 /// Number of consecutive complete frames after which the message history counts as complete.
-const CALM: u32 = 8;
+const COMPLETE_FRAMES: u32 = 8;
 
 /// The history of a value. Each value holds until the next one.
 #[derive(Debug, Clone, PartialEq)]
@@ -271,7 +271,7 @@ impl Timeline {
         self.missed = if among_all {
             self.missed.saturating_sub(1)
         } else {
-            CALM
+            COMPLETE_FRAMES
         };
         let (event, before) = self.seen.unwrap_or((frame.event, frame.now));
         // A lost message appears in several consecutive frames.

@@ -13,8 +13,8 @@ use types::{
 use super::{
     State,
     feed::{Line, What},
-    few,
     log::{Slot, slot},
+    small_sort,
 };
 
 /// Maximum number of events shown as causes of a violation.
@@ -58,7 +58,7 @@ impl State {
         if violation.is_some_and(|violation| violation.store == store) {
             return Some(Mark::Violation);
         }
-        if self.is_caught(store) {
+        if self.is_violator(store) {
             return Some(Mark::Violation);
         }
         self.different_stores
@@ -123,7 +123,7 @@ impl State {
         let before = lines.filter(|line| line.newest() <= violation.moment.at);
         let reasons = before.filter(|line| self.is_reason(&line.what, violation));
         let mut reasons: Vec<&Line> = reasons.take(REASONS).collect();
-        few::sort_by_key(&mut reasons, |line| (line.newest(), line.number));
+        small_sort::sort_by_key(&mut reasons, |line| (line.newest(), line.number));
         reasons
     }
 

@@ -68,7 +68,7 @@ impl State {
         Some([&joint.old, &joint.new].map(|voters| {
             let mut here = stores.to_vec();
             here.retain(|store| voters.contains(store));
-            (self.votes_at_hand(&here), voters.len())
+            (self.running_voters(&here), voters.len())
         }))
     }
 

@@ -44,7 +44,7 @@ impl State {
     }
 
     /// Whether the shown moment proves that `server` misbehaved.
-    pub(super) fn is_caught(&self, server: StoreId) -> bool {
+    pub(super) fn is_violator(&self, server: StoreId) -> bool {
         let moment = self.watched_moment().filter(|moment| moment.is_proof);
         moment.is_some_and(|moment| moment.server == Some(server))
     }

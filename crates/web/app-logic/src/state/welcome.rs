@@ -30,7 +30,7 @@ impl State {
     #[must_use]
     pub fn first_step(&self) -> FirstStep {
         let is_down = |store: &StoreId| {
-            let life = self.life(*store);
+            let life = self.process_state(*store);
             matches!(life, Some(Life::Crashed | Life::Stopped(_)))
         };
         if self.phase == Phase::Open && !self.running() {

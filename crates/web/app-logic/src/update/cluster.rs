@@ -97,7 +97,7 @@ impl State {
             ClusterMsg::Reload => vec![Effect::StopWorker, Effect::Reload],
             ClusterMsg::PlainAddress => {
                 let setup = &self.setup;
-                vec![Effect::Go(setup.address(&setup.named, usual()))]
+                vec![Effect::Go(setup.url(&setup.named, usual()))]
             }
             ClusterMsg::Choose(cluster) => {
                 if let Some((_, chosen)) = &mut self.storage {
@@ -203,7 +203,7 @@ impl State {
     #[must_use]
     pub fn new_cluster(&self) -> Option<ClusterName> {
         match self.forms.new_name.as_str() {
-            "" => Some(setup::a_new_one()),
+            "" => Some(setup::generated_name()),
             typed => ClusterName::try_from(typed.to_owned()).ok(),
         }
     }
@@ -226,7 +226,7 @@ impl State {
                 }
             }
             Some(name) => {
-                let mut address = self.setup.address(&name, settings);
+                let mut address = self.setup.url(&name, settings);
                 if !self.forms.new_name.is_empty() {
                     address.push_str("&new=1");
                 }
@@ -240,7 +240,7 @@ impl State {
     pub(crate) fn reset_with(&mut self, settings: Settings) -> Vec<Effect> {
         self.overlay = None;
         self.inspector.forget();
-        self.begin_anew();
+        self.reset_run_state();
         self.selected = None;
         self.ring = Ring::default();
         self.resumed = false;
@@ -258,7 +258,7 @@ impl State {
             settings,
             is_paused,
         });
-        let address = names_some.then(|| self.update_address()).flatten();
+        let address = names_some.then(|| self.update_url()).flatten();
         std::iter::once(renew).chain(address).collect()
     }
 
@@ -266,7 +266,7 @@ impl State {
     pub(crate) fn keep_settings(&mut self) -> Vec<Effect> {
         self.setup.settings = self.settings();
         self.setup.is_new = false;
-        self.update_address().into_iter().collect()
+        self.update_url().into_iter().collect()
     }
 
     /// Updates a setting in the URL after the user changed it.
@@ -274,35 +274,33 @@ impl State {
         let named = self.setup.asked.contains(&name);
         let spec = SettingSpec::named(name).ok().filter(|_| named)?;
         spec.set(&mut self.setup.settings, value).ok()?;
-        self.update_address()
+        self.update_url()
     }
 
     /// Updates the URL so that a reload keeps the user's choices. An embed's URL is left unchanged
     /// because it identifies the embed's cluster.
-    pub(crate) fn update_address(&self) -> Option<Effect> {
+    pub(crate) fn update_url(&self) -> Option<Effect> {
         let setup = &self.setup;
         let options = &setup.options;
-        let address = || match (&self.files.live, &options.file, &options.playlist) {
+        let url = || match (&self.files.live, &options.file, &options.playlist) {
             _ if setup.lesson.is_some() => {
-                setup.address(&setup.named, setup.settings) + &self.lesson_parameters()
+                setup.url(&setup.named, setup.settings) + &self.lesson_parameters()
             }
-            (Some(_), Some(file), _) => setup.exercise_address(file),
-            (.., None) => setup.address(&setup.named, setup.settings),
+            (Some(_), Some(file), _) => setup.exercise_url(file),
+            (.., None) => setup.url(&setup.named, setup.settings),
             (.., Some(playlist)) => format!(
                 "{}{}&step={}",
-                setup.address(&setup.named, setup.settings),
+                setup.url(&setup.named, setup.settings),
                 parameter("playlist", Some(playlist)),
                 self.files.chapter + 1
             ),
         };
-        (!setup.embed).then(|| Effect::Address(address()))
+        (!setup.embed).then(|| Effect::Address(url()))
     }
 
     /// Opens another cluster with the URL's settings and keeps this one.
     pub(crate) fn open_beside(&self) -> Vec<Effect> {
         let cluster = self.setup.beside();
-        vec![Effect::Go(
-            self.setup.address(&cluster, self.setup.settings),
-        )]
+        vec![Effect::Go(self.setup.url(&cluster, self.setup.settings))]
     }
 }

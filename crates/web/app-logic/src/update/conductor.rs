@@ -28,7 +28,7 @@ use crate::state::{
 /// How long a store must be late before the page shows it, in real milliseconds.
 const LATE_MS: f64 = 1_000.0;
 /// Maximum number of open notices.
-const TOLD_MAX: usize = 4;
+const MAX_NOTICES: usize = 4;
 
 impl State {
     /// The effects of a page that has just loaded.
@@ -58,13 +58,13 @@ impl State {
         vec![Effect::StartWorker]
     }
 
-    pub(crate) fn on_death(&mut self, error: String) -> Vec<Effect> {
+    pub(crate) fn on_worker_exit(&mut self, error: String) -> Vec<Effect> {
         if self.is_replaying_exercise() {
-            return self.lose_exercise(error);
+            return self.abandon_exercise(error);
         }
         if self.setup.is_continued() && !self.host.is_ready {
             // A store in the recorded run may have crashed the worker.
-            self.lose_run(error);
+            self.abandon_run(error);
             return self.boot();
         }
         match self.phase {
@@ -106,7 +106,7 @@ impl State {
                 self.storage = used.map(|used| (used, None));
                 Vec::new()
             }
-            FromConductor::OpenElsewhere => match self.setup.next_place() {
+            FromConductor::OpenElsewhere => match self.setup.next_slot() {
                 true => self.boot(),
                 false => {
                     self.phase = Phase::Elsewhere;
@@ -133,7 +133,7 @@ impl State {
                 self.verdict = Some(Verdict::Invariant);
                 Vec::new()
             }
-            FromConductor::Fatal { message } => self.on_death(message),
+            FromConductor::Fatal { message } => self.on_worker_exit(message),
             FromConductor::Scripted(result) if self.setup.lesson.is_none() => {
                 self.begin_after(result)
             }
@@ -155,7 +155,7 @@ impl State {
         self.disks = Some(disks);
         self.storage = None;
         self.resumed = resumed;
-        self.begin_anew();
+        self.reset_run_state();
         let mut effects = match self.setup.lesson {
             Some(_) if self.setup.test.is_none() => self.begin_lesson(),
             _ => self.begin_embed(),
@@ -177,11 +177,11 @@ impl State {
         }
         let is_made = self.setup.is_new && !self.resumed;
         self.setup.is_new &= !is_made;
-        (is_chosen || is_made).then(|| self.update_address())?
+        (is_chosen || is_made).then(|| self.update_url())?
     }
 
     /// Clears the state of the previous run.
-    pub(crate) fn begin_anew(&mut self) {
+    pub(crate) fn reset_run_state(&mut self) {
         self.feed.reset();
         self.timeline.reset();
         self.stalls = Stalls::default();
@@ -241,7 +241,7 @@ impl State {
         let Some(frame) = self.keep_own(frame) else {
             return Vec::new();
         };
-        self.forget_shown_orders();
+        self.drop_applied();
         self.note_lateness(&frame, real_ms);
         self.watch_pace(&frame, real_ms);
         let other_run = self
@@ -249,7 +249,7 @@ impl State {
             .is_some_and(|last| last.event.segment != frame.event.segment || last.now > frame.now);
         if other_run {
             self.past = None;
-            self.begin_anew();
+            self.reset_run_state();
         }
         let is_broken = |frame: &Frame| {
             let verdict = &frame.checks.history.verdict;
@@ -269,7 +269,7 @@ impl State {
         self.timeline.take(&frame);
         self.stalls.take(&frame);
         self.timeline.mark(&self.feed);
-        self.forms.settings.forget_what_holds(frame.settings);
+        self.forms.settings.drop_unchanged(frame.settings);
         if let Some(past) = &mut self.past {
             past.live = Rc::new(frame);
             return Vec::new();
@@ -293,7 +293,7 @@ impl State {
             return effects;
         }
         let recording = self.setup.options.recording.take_if(|_| is_film);
-        effects.extend(self.rest_for_own_raft());
+        effects.extend(self.pause_for_lab());
         effects.extend(self.begin_test());
         effects.extend(self.fetch_named_file());
         if let Some(address) = recording {
@@ -344,7 +344,7 @@ impl State {
 
     fn acted(&mut self, ask: AskId, result: Result<Acted, Misuse>) {
         let asked = self.queries.remove(&ask);
-        self.order_answered(ask, result.is_ok());
+        self.acknowledge(ask, result.is_ok());
         self.reload.request = None;
         match (asked, result) {
             (Some(Purpose::Submit), Err(misuse)) => self.client.error = Some(misuse),
@@ -379,7 +379,7 @@ impl State {
                 Vec::new()
             }
             (_, result) => {
-                let runs = |store| matches!(self.life(store), Some(Life::Up | Life::Late));
+                let runs = |store| matches!(self.process_state(store), Some(Life::Up | Life::Late));
                 let is_hiccup =
                     matches!(&result, Err(QueryError::Silent { store }) if runs(*store));
                 let is_down = result.is_err() && !is_hiccup;
@@ -408,7 +408,7 @@ impl State {
         let number = self.next_notice;
         self.next_notice += 1;
         self.notices.push(ShownNotice { number, what });
-        if self.notices.len() > TOLD_MAX {
+        if self.notices.len() > MAX_NOTICES {
             self.notices.remove(0);
         }
     }
@@ -442,7 +442,7 @@ impl State {
         let turned = match is_for_own_servers {
             true => Vec::new(),
             false if self.shows_moment_before_reload() => self.go_live(),
-            false => self.turn_away(),
+            false => self.cancel_view_jobs(),
         };
         // The run now diverges from the scene.
         self.host.part = None;
@@ -463,7 +463,7 @@ impl State {
             _ => None,
         };
         let ask = self.ask(asked);
-        self.note_order(ask, &action);
+        self.add_pending(ask, &action);
         let order = Effect::send(ToConductor::Act { ask, action });
         let order = std::iter::once(order).chain(heeded);
         turned.into_iter().chain(order).collect()

@@ -51,7 +51,7 @@ impl State {
         match result {
             Ok(recording) if is_continued => self.setup.run = Some(OtherRun::Recording(recording)),
             Ok(recording) => return self.open_run(OtherRun::Recording(recording)),
-            Err(reason) => self.lose_run(reason),
+            Err(reason) => self.abandon_run(reason),
         }
         match is_continued {
             true => self.open(false),
@@ -61,7 +61,7 @@ impl State {
 
     /// Reports that the recorded run cannot be continued. Also drops the goal, which does not apply
     /// to the fallback cluster.
-    pub(super) fn lose_run(&mut self, reason: String) {
+    pub(super) fn abandon_run(&mut self, reason: String) {
         let options = &mut self.setup.options;
         (self.setup.run, options.recording, options.goal) = (None, None, None);
         self.queries.retain(|_, purpose| *purpose != Purpose::Film);
@@ -140,9 +140,9 @@ impl State {
                     None => ScenePart::Subject,
                 });
             }
-            Err(reason) if self.is_replaying_exercise() => return self.lose_exercise(reason),
-            Err(reason) if self.setup.is_continued() => self.lose_run(reason),
-            Err(reason) => self.lose_scene(&reason),
+            Err(reason) if self.is_replaying_exercise() => return self.abandon_exercise(reason),
+            Err(reason) if self.setup.is_continued() => self.abandon_run(reason),
+            Err(reason) => self.abandon_scene(&reason),
         }
         match self.host.is_ready {
             // The scene has reached its key moment in the meantime.
@@ -152,7 +152,7 @@ impl State {
     }
 
     /// Reports which line of the scene failed, and drops the goal that depended on it.
-    fn lose_scene(&mut self, reason: &str) {
+    fn abandon_scene(&mut self, reason: &str) {
         self.setup.options.goal = None;
         let name = self
             .files
@@ -240,7 +240,7 @@ impl State {
             return Vec::new();
         };
         match (self.host.budget.take(real_ms), request) {
-            (Ok(()), Ok(request)) => self.carry_out(request),
+            (Ok(()), Ok(request)) => self.execute(request),
             (Ok(()), Err(Refusal { ask, reason })) => match ask {
                 Some(ask) => self.refuse_request(ask, reason),
                 None => self.refuse(reason),
@@ -277,7 +277,7 @@ impl State {
         )]
     }
 
-    fn carry_out(&mut self, Request { ask, order }: Request) -> Vec<Effect> {
+    fn execute(&mut self, Request { ask, order }: Request) -> Vec<Effect> {
         if let Order::InView(is_seen) = order {
             return self.come_into_view(is_seen);
         }

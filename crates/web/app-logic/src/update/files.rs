@@ -64,8 +64,8 @@ impl State {
         // Lessons and exercises have clusters of their own.
         let named = file.address.as_deref().unwrap_or(OWN_FILE);
         let address = match file.scene {
-            Some(_) => self.setup.without_exercise().exercise_address(named),
-            None => self.setup.lesson_address(Some(named)),
+            Some(_) => self.setup.without_exercise().exercise_url(named),
+            None => self.setup.lesson_url(Some(named)),
         };
         match file.address {
             Some(_) => vec![Effect::GoInstead(address)],
@@ -156,7 +156,7 @@ impl State {
             Some(file) => self.show_file(file),
             None => self.open_run(OtherRun::Scene(name)),
         };
-        effects.extend(self.update_address());
+        effects.extend(self.update_url());
         effects
     }
 }

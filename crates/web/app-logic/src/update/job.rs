@@ -40,7 +40,7 @@ impl State {
     }
 
     /// Cancels jobs that would replace the view, because the user is navigating away.
-    pub(crate) fn turn_away(&mut self) -> Vec<Effect> {
+    pub(crate) fn cancel_view_jobs(&mut self) -> Vec<Effect> {
         match self.awaits_view() {
             true => self.cancel_jobs(),
             false => Vec::new(),

@@ -192,8 +192,8 @@ impl State {
     pub(super) fn open_own_raft(&mut self, open: Option<Effect>) -> Vec<Effect> {
         self.overlay = None;
         (self.setup.own_raft, self.setup.own_raft_lesson) = (true, false);
-        let mut effects = self.rest_for_own_raft();
-        effects.extend(self.update_address());
+        let mut effects = self.pause_for_lab();
+        effects.extend(self.update_url());
         effects.push(Effect::Lab(ToLab::Visible(true)));
         effects.extend(open);
         effects
@@ -201,7 +201,7 @@ impl State {
 
     /// Pauses virtual time while the cluster is not shown, because the user's program needs the
     /// processor.
-    pub(super) fn rest_for_own_raft(&mut self) -> Vec<Effect> {
+    pub(super) fn pause_for_lab(&mut self) -> Vec<Effect> {
         if !self.setup.own_raft || !self.running() {
             return Vec::new();
         }
@@ -228,7 +228,7 @@ impl State {
         if std::mem::take(&mut self.resumes_after_own_raft) {
             effects.extend(self.run(Run::Play));
         }
-        effects.extend(self.update_address());
+        effects.extend(self.update_url());
         effects
     }
 }

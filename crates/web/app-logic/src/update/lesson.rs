@@ -37,7 +37,7 @@ impl State {
             }
             LessonMsg::Open(nth) => {
                 let lesson = self.lessons.all().nth(nth);
-                let address = lesson.map(|lesson| self.setup.lesson_address(Some(&lesson.id)));
+                let address = lesson.map(|lesson| self.setup.lesson_url(Some(&lesson.id)));
                 address.map(Effect::Go).into_iter().collect()
             }
             LessonMsg::Press(press) => {
@@ -52,7 +52,7 @@ impl State {
     }
 
     /// Reports a numeric URL parameter that does not exist in the cluster or lesson.
-    fn name_wrong(&mut self, name: &str, number: impl Display, choices: String) {
+    fn report_invalid_parameter(&mut self, name: &str, number: impl Display, choices: String) {
         self.notify(PageNotice::Value(SetupError::Choice {
             name: name.to_owned(),
             text: number.to_string(),
@@ -69,7 +69,7 @@ impl State {
         if let Some(region) = asked.filter(|region| !regions.contains(region)) {
             self.setup.options.region = None;
             let choices: Vec<String> = regions.iter().map(|one| one.get().to_string()).collect();
-            self.name_wrong("region", region.get(), choices.join(", "));
+            self.report_invalid_parameter("region", region.get(), choices.join(", "));
         }
     }
 
@@ -134,7 +134,7 @@ impl State {
                 self.lessons.failure = None;
                 let asked = std::mem::take(&mut self.setup.step);
                 if asked >= view.steps {
-                    self.name_wrong("step", asked + 1, format!("1 … {}", view.steps));
+                    self.report_invalid_parameter("step", asked + 1, format!("1 … {}", view.steps));
                 }
                 let began = self.host.step;
                 let mut effects = self.follow_player(&view);
@@ -151,7 +151,7 @@ impl State {
                 self.lessons.has_news |= is_new && self.dock.panel != Panel::Lesson;
                 let has_moved = last.is_some_and(|(step, _)| step != view.step);
                 self.lessons.open = Some(view);
-                effects.extend(self.update_address().filter(|_| has_moved));
+                effects.extend(self.update_url().filter(|_| has_moved));
                 if was_preparing && !self.is_preparing_step() {
                     self.show_since_election();
                 }
@@ -268,7 +268,7 @@ mod tests {
             chapters: vec![chapter("partition"), chapter("four-disks")],
             paths: Vec::new(),
         });
-        let address = state.setup.lesson_address(Some("four-disks"));
+        let address = state.setup.lesson_url(Some("four-disks"));
         let open = state.update_lesson(LessonMsg::Open(1));
         assert_eq!(open, [Effect::Go(address)]);
         assert_eq!(state.update_lesson(LessonMsg::Open(2)), []);
@@ -336,9 +336,9 @@ mod tests {
     #[test]
     fn lesson_url_uses_lesson_cluster() {
         let setup = Setup::default();
-        let address = setup.lesson_address(Some("partition"));
+        let address = setup.lesson_url(Some("partition"));
         assert!(address.starts_with("?cluster=lesson"), "{address}");
         assert!(address.ends_with("&lesson=partition"), "{address}");
-        assert!(!setup.lesson_address(None).contains("lesson"));
+        assert!(!setup.lesson_url(None).contains("lesson"));
     }
 }

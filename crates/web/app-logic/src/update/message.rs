@@ -7,7 +7,7 @@ use super::Effect;
 use crate::{
     commands::Handling,
     motion::{MessageKey, key},
-    state::{State, few, page::Overlay},
+    state::{State, page::Overlay, small_sort},
 };
 
 /// A user action on in-flight messages.
@@ -57,7 +57,7 @@ impl State {
         let mut all: Vec<&MessageFrame> = shown
             .filter(|message| message.region == frame.region.id)
             .collect();
-        few::sort_by_key(&mut all, |message| (message.due, key(message)));
+        small_sort::sort_by_key(&mut all, |message| (message.due, key(message)));
         let count = all.len();
         let place = |selected| all.iter().position(|message| key(message) == selected);
         let beside = match (self.selected_message().and_then(place), next) {

@@ -291,12 +291,12 @@ impl State {
                 effects
             }
             Event::Conductor(message) => {
-                self.beside_watched(|state| state.on_message(*message, real_ms))
+                self.with_cluster_phase(|state| state.on_message(*message, real_ms))
             }
             Event::Lab(replies) => self.on_lab(replies, real_ms),
-            Event::Died(error) => self.beside_watched(|state| state.on_death(error)),
+            Event::Died(error) => self.with_cluster_phase(|state| state.on_worker_exit(error)),
             Event::NoWorker(error) => {
-                self.beside_watched(|state| state.phase = Phase::NoWorker(error));
+                self.with_cluster_phase(|state| state.phase = Phase::NoWorker(error));
                 Vec::new()
             }
             Event::Unreadable(reason) => {

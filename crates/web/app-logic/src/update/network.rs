@@ -44,7 +44,7 @@ impl State {
     pub(crate) fn update_network(&mut self, msg: NetworkMsg) -> Vec<Effect> {
         match msg {
             NetworkMsg::Isolate(store) => {
-                if let Some(groups) = self.parted(|other| *other == store) {
+                if let Some(groups) = self.split_groups(|other| *other == store) {
                     return self.act(Action::Partition { groups });
                 }
             }

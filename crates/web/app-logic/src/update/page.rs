@@ -51,7 +51,7 @@ impl State {
             PageMsg::Lang(lang) => {
                 self.appearance.lang = lang;
                 let named = self.setup.lang.as_mut().map(|named| *named = lang);
-                let address = named.and_then(|()| self.update_address());
+                let address = named.and_then(|()| self.update_url());
                 return std::iter::once(Effect::Lang(lang)).chain(address).collect();
             }
             PageMsg::Letters(on) => {
@@ -70,7 +70,7 @@ impl State {
     fn set_theme(&mut self, theme: Theme) -> Vec<Effect> {
         self.appearance.theme = theme;
         let named = self.setup.theme.as_mut().map(|named| *named = theme);
-        let address = named.and_then(|()| self.update_address());
+        let address = named.and_then(|()| self.update_url());
         let theme = std::iter::once(Effect::Theme(theme));
         theme.chain(address).collect()
     }

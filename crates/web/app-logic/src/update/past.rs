@@ -99,7 +99,7 @@ impl State {
             | PastMsg::Picture(_)
             | PastMsg::Copy(_)
             | PastMsg::Cancel => Vec::new(),
-            _ => self.turn_away(),
+            _ => self.cancel_view_jobs(),
         };
         effects.extend(self.change_view(msg));
         effects
@@ -350,7 +350,7 @@ impl State {
         match result.map(|result| result.cluster.zip(self.settings_to_continue())) {
             Ok(Some((cluster, settings))) => {
                 let setup = self.setup.with_real_disks();
-                vec![Effect::Go(setup.address(&cluster, settings))]
+                vec![Effect::Go(setup.url(&cluster, settings))]
             }
             Ok(None) => Vec::new(),
             Err(error) => {
@@ -446,7 +446,7 @@ impl State {
 
     /// Shows the last moment of a recording from a file, with its whole history on the timeline.
     /// Users usually save a recording right after the event that matters.
-    fn show_film(
+    fn show_recording(
         &mut self,
         mut film: Vec<Frame>,
         actions: &[Happening],
@@ -472,7 +472,7 @@ impl State {
             ring: std::mem::take(&mut self.ring),
             violation: self.violation.take(),
         };
-        self.read_film(&film, actions);
+        self.load_history(&film, actions);
         let mut last = film.pop().expect("there is a first frame");
         last.pace = pace;
         (self.selected, self.verdict) = (None, None);
@@ -504,7 +504,7 @@ impl State {
     }
 
     /// Fills the timeline with the history of a run.
-    pub(super) fn read_film(&mut self, film: &[Frame], actions: &[Happening]) {
+    pub(super) fn load_history(&mut self, film: &[Frame], actions: &[Happening]) {
         let mut actions = actions.iter().peekable();
         let mut blocked = Vec::new();
         for frame in film {
@@ -577,7 +577,7 @@ impl State {
             }
             Some(Purpose::FilmAgain) => {
                 if let Ok(result) = result {
-                    self.filmed_again(result);
+                    self.on_replayed_again(result);
                 }
             }
             Some(Purpose::Schedule) => {
@@ -620,7 +620,7 @@ impl State {
                 return vec![Effect::send(ToConductor::EndWatch)];
             }
         };
-        let mut effects = self.show_film(result.film, &result.happenings, real_ms);
+        let mut effects = self.show_recording(result.film, &result.happenings, real_ms);
         if let Some(moment) = result.frame {
             if let Some(past) = &mut self.past {
                 past.subject = Some(moment.now);

@@ -80,7 +80,7 @@ impl State {
     }
 
     /// Starts the exercise from its beginning, because its saved run cannot be replayed.
-    pub(super) fn lose_exercise(&mut self, reason: String) -> Vec<Effect> {
+    pub(super) fn abandon_exercise(&mut self, reason: String) -> Vec<Effect> {
         self.reload = Reload::default();
         self.notify(PageNotice::NoRecording(ReplayError::Recording { reason }));
         self.boot()

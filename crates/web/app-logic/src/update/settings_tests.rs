@@ -247,7 +247,7 @@ fn tracking_parameter_is_reported_but_harmless() {
 }
 
 #[test]
-fn another_preset_keeps_nothing_that_the_former_one_chose() {
+fn changing_preset_resets_derived_settings() {
     let fixed = Settings {
         preset: types::raft::Preset::Mit6824,
         replicas: 5,

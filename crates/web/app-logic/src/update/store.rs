@@ -34,7 +34,7 @@ impl State {
     pub(crate) fn update_store(&mut self, msg: StoreMsg, real_ms: f64) -> Vec<Effect> {
         match msg {
             StoreMsg::Select(store) => self.select(store, real_ms),
-            StoreMsg::CrashOrStart(store) => match self.life(store) {
+            StoreMsg::CrashOrStart(store) => match self.process_state(store) {
                 Some(Life::Crashed | Life::Stopped(_)) => self.act(Action::Start { store }),
                 Some(Life::Starting | Life::Up | Life::Late | Life::Paused) => {
                     self.act(Action::Crash { store })

@@ -334,11 +334,11 @@ fn url_gets_generated_cluster_name() {
         let effects = receive(&mut state, message);
         (effects, state.setup.is_new)
     };
-    let address = |text: &str| vec![Effect::Address(text.to_owned())];
+    let url = |text: &str| vec![Effect::Address(text.to_owned())];
     let chosen = open("cluster=new&stores=3", "cluster-4", false);
-    assert_eq!(chosen, (address("?cluster=cluster-4&stores=3"), false));
+    assert_eq!(chosen, (url("?cluster=cluster-4&stores=3"), false));
     let made = open("cluster=exam&new=1", "exam", false);
-    assert_eq!(made, (address("?cluster=exam"), false));
+    assert_eq!(made, (url("?cluster=exam"), false));
     // The banner asks what to do.
     assert_eq!(open("cluster=exam&new=1", "exam", true), (Vec::new(), true));
     assert_eq!(open("cluster=exam", "exam", true), (Vec::new(), false));
@@ -425,14 +425,14 @@ fn repair_shortens_default_store_down_timeout() {
 }
 
 #[test]
-fn a_store_is_late_once_it_has_been_so_for_a_while() {
+fn lateness_is_shown_after_delay() {
     let mut state = opened();
     let mut late = frame(2_000);
     late.stores[1].life = Life::Late;
     let mut seen = |frame: &Frame, real_ms: f64| {
         let message = FromConductor::Frame(Box::new(frame.clone()));
         state.update(Event::Conductor(Box::new(message)), real_ms);
-        state.life(StoreId::new(2))
+        state.process_state(StoreId::new(2))
     };
     for (at, life) in [(0.0, Life::Up), (900.0, Life::Up), (1_100.0, Life::Late)] {
         assert_eq!(seen(&late, at), Some(life), "after {at} ms");
@@ -442,7 +442,7 @@ fn a_store_is_late_once_it_has_been_so_for_a_while() {
 }
 
 #[test]
-fn a_leader_that_was_late_for_an_election_timeout_is_named_as_the_reason_of_the_election() {
+fn feed_reports_lateness_past_election_timeout() {
     let mut state = opened();
     let lateness = |state: &State| {
         let lines = state.feed.lines.iter();
@@ -470,7 +470,7 @@ fn a_leader_that_was_late_for_an_election_timeout_is_named_as_the_reason_of_the_
 }
 
 #[test]
-fn whoever_closes_the_verdict_is_still_told_why_time_stands() {
+fn violation_banner_outlives_verdict() {
     let mut state = opened();
     let violation = Violation {
         invariant: Invariant::ElectionSafety,

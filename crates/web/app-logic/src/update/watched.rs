@@ -133,11 +133,11 @@ impl State {
     }
 
     /// Shows the run up to the user's action, and the moment right after it.
-    pub(super) fn filmed_again(&mut self, result: ReplayResult) {
-        self.forget_shown_orders();
+    pub(super) fn on_replayed_again(&mut self, result: ReplayResult) {
+        self.drop_applied();
         self.feed.reset();
         self.timeline.reset();
-        self.read_film(&result.film, &result.happenings);
+        self.load_history(&result.film, &result.happenings);
         if let Some(frame) = result.frame {
             self.extend_run(&frame);
             self.show_moment(*frame);
@@ -205,7 +205,7 @@ impl State {
 
     /// Runs `update` with the cluster's real connection phase, which a watched run otherwise
     /// overrides.
-    pub(super) fn beside_watched<T>(&mut self, update: impl FnOnce(&mut Self) -> T) -> T {
+    pub(super) fn with_cluster_phase<T>(&mut self, update: impl FnOnce(&mut Self) -> T) -> T {
         self.swap_phase();
         let result = update(self);
         self.swap_phase();
@@ -291,14 +291,14 @@ mod tests {
     }
 
     fn open(state: &mut State, watch: Watch, frames: &[u64], shown: u64) -> Vec<Effect> {
-        let FromConductor::Replay { result, .. } = film(0, frames, shown) else {
+        let FromConductor::Replay { result, .. } = replay_frames(0, frames, shown) else {
             unreachable!("a film is a replay result");
         };
         reply(state, FromLab::Watch(watch, Box::new(result)))
     }
 
     /// A replay result with frames at the times in `film`, showing the frame at `shown`.
-    fn film(ask: AskId, film: &[u64], shown: u64) -> FromConductor {
+    fn replay_frames(ask: AskId, film: &[u64], shown: u64) -> FromConductor {
         let result = Ok(ReplayResult {
             film: film.iter().map(|now| frame(*now)).collect(),
             frame: Some(Box::new(frame(shown))),
@@ -343,7 +343,7 @@ mod tests {
         else {
             panic!("the run is not asked for again: {asked:?}");
         };
-        hears(&mut state, film(ask, &[1_000, 2_000], 2_001));
+        hears(&mut state, replay_frames(ask, &[1_000, 2_000], 2_001));
         let end = |state: &State| state.past.as_ref().map(|past| past.live.now);
         assert_eq!(end(&state), state.frame.as_ref().map(|frame| frame.now));
         // Playback continues past the end of the run.
@@ -352,7 +352,7 @@ mod tests {
         let [ToConductor::Replay { ask, .. }] = asked[..] else {
             panic!("the run does not go on: {asked:?}");
         };
-        hears(&mut state, film(ask, &[], 2_100));
+        hears(&mut state, replay_frames(ask, &[], 2_100));
         assert!(state.plays_past());
         assert_eq!(end(&state), state.frame.as_ref().map(|frame| frame.now));
     }
@@ -432,7 +432,7 @@ mod tests {
         close(&mut state);
         assert!(!state.is_opening_run() && !state.shows_watched());
         open(&mut state, Watch::default(), &[5_000], 5_000);
-        hears(&mut state, film(ask, &[], 1_000));
+        hears(&mut state, replay_frames(ask, &[], 1_000));
         assert!(state.shows_watched());
         assert_eq!(state.frame.map(|it| it.now), Some(frame(5_000).now));
     }
@@ -477,7 +477,7 @@ mod tests {
         let [ToConductor::Watch { ask, .. }] = opened[..] else {
             panic!("the scene is not requested: {opened:?}");
         };
-        let scene = Box::new(film(ask, &[1_000], 1_000));
+        let scene = Box::new(replay_frames(ask, &[1_000], 1_000));
         state.update(Event::Conductor(scene), 0.0);
         does(&mut state, Msg::Lab(LabMsg::Open(None)));
         open(&mut state, Watch::default(), &[5_000], 5_000);

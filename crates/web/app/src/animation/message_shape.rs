@@ -214,7 +214,7 @@ fn half_width(label: &str) -> f64 {
 
 /// The tip that points to the receiver. It sits at the end of the pill or on its long side,
 /// whichever is nearer to the path.
-fn nose(angle: f64, half: f64) -> String {
+fn arrow_tip(angle: f64, half: f64) -> String {
     let (along, across) = (angle::cos(angle).abs(), angle::sin(angle).abs());
     let edge = (half / along.max(1e-6)).min(11.0 / across.max(1e-6));
     let ahead = edge.min(half) + 8.0;
@@ -260,7 +260,7 @@ fn content(
     }
     text.push_str(r#"</g></g><g class="carry" data-testid="pill">"#);
     if !lost {
-        text.push_str(&nose(path.angle, half));
+        text.push_str(&arrow_tip(path.angle, half));
     }
     if message.duplicate {
         text.push_str(&rect("pill2", 4.0, -4.0));

@@ -253,15 +253,15 @@ impl Painter {
             let hot = if *now > HOT { " is-hot" } else { "" };
             let angle = |gone: f64| format!("rotate({}deg)", px(gone * 360.0));
             let halves = with_half(&turns);
-            dress(&first, &format!("d-arc{hot}"));
+            set_class(&first, &format!("d-arc{hot}"));
             scene.play(&first, "transform", &halves, |gone| angle(gone.min(0.5)));
-            dress(&second, &format!("d-arc{hot}"));
+            set_class(&second, &format!("d-arc{hot}"));
             if turns.iter().any(|(_, gone)| *gone > 0.5) {
                 scene.play(&second, "transform", &halves, |gone| {
                     angle((gone - 0.5).max(0.0))
                 });
             }
-            dress(&head, &format!("d-head{hot}"));
+            set_class(&head, &format!("d-head{hot}"));
             scene.play(&head, "transform", &turns, angle);
         }
     }
@@ -407,7 +407,7 @@ impl Painter {
             let at = begin_ms + scene.play.share(message.sent) * ms;
             if let Some(flash) = self.flashes.get_mut(&way).filter(|flash| flash.is_dim(at)) {
                 flash.next_ms = Some(at);
-                dress(
+                set_class(
                     &flash.line,
                     &message_shape::classes("flash", message, &self.labels, false),
                 );
@@ -548,7 +548,7 @@ fn lanes(scene: &mut Scene<'_>) {
 }
 
 /// Sets the classes of an element if they changed.
-fn dress(element: &Element, classes: &str) {
+fn set_class(element: &Element, classes: &str) {
     if element.get_attribute("class").as_deref() != Some(classes) {
         set(element, "class", classes);
     }

@@ -36,13 +36,13 @@ pub struct Span {
 
 /// Real milliseconds between animation steps. Each step costs a repaint, and about 30 per second
 /// look smooth.
-const PICTURE_MS: f64 = 32.5;
+const STEP_MS: f64 = 32.5;
 
 impl Span {
     /// The number of evenly spaced animation steps in this span.
     #[must_use]
     pub fn pictures(self) -> f64 {
-        (self.ms / PICTURE_MS).round().max(1.0)
+        (self.ms / STEP_MS).round().max(1.0)
     }
 }
 
@@ -51,7 +51,7 @@ pub type Values<'a> = (&'static str, &'a [String]);
 
 /// The factor by which an animation outlasts its changes. Finishing runs a script, so this lets the
 /// next animation replace it first.
-const LASTS: f64 = 2.0;
+const DURATION_FACTOR: f64 = 2.0;
 
 /// Animates properties of `element` during `span`. The final values persist until the animation is
 /// canceled. `offsets` are the keyframe positions, from 0 to 1.
@@ -63,12 +63,12 @@ pub fn animate(element: &Element, values: &[Values<'_>], offsets: &[f64], span: 
         let values: Array = values.map(|value| JsValue::from_str(value)).collect();
         put(&keyframes, name, &values);
     }
-    let offsets = offsets.iter().map(|at| at / LASTS).chain([1.0]);
+    let offsets = offsets.iter().map(|at| at / DURATION_FACTOR).chain([1.0]);
     let offsets: Array = offsets.map(JsValue::from_f64).collect();
     put(&keyframes, "offset", &offsets);
     let options = Object::new();
-    let pictures = span.pictures() * LASTS;
-    put(&options, "duration", &(span.ms * LASTS).into());
+    let pictures = span.pictures() * DURATION_FACTOR;
+    put(&options, "duration", &(span.ms * DURATION_FACTOR).into());
     put(
         &options,
         "easing",

@@ -110,7 +110,7 @@ pub fn now_ms() -> f64 {
 
 /// The message of a JavaScript error.
 #[must_use]
-pub fn words(error: &JsValue) -> String {
+pub fn error_message(error: &JsValue) -> String {
     let message = js_sys::Reflect::get(error, &JsValue::from_str("message"))
         .ok()
         .and_then(|message| message.as_string())
@@ -125,21 +125,21 @@ pub fn words(error: &JsValue) -> String {
 /// # Errors
 ///
 /// Returns the browser's error if the URL cannot be resolved.
-pub fn address_of(file: &str) -> Result<String, JsValue> {
+pub fn resolve_url(file: &str) -> Result<String, JsValue> {
     let base = document().base_uri()?.unwrap_or_default();
     Ok(Url::new_with_base(file, &base)?.href())
 }
 
 /// The page's URL with `part` appended, or `None` if it cannot be resolved.
 #[must_use]
-pub fn address_with(part: &str) -> Option<String> {
-    address_of(&format!("./{part}")).ok()
+pub fn url_with(part: &str) -> Option<String> {
+    resolve_url(&format!("./{part}")).ok()
 }
 
 /// A relative URL that opens this page's run, from the current fragment or from the `recording`
 /// URL.
 #[must_use]
-pub fn address_of_run(recording: Option<&str>) -> String {
+pub fn run_url(recording: Option<&str>) -> String {
     let named = recording.map(|address| {
         let address: String = js_sys::encode_uri_component(address).into();
         format!("recording={address}")
@@ -187,7 +187,7 @@ fn keep(key: &str, value: &str) {
 
 /// The initial theme: from the URL, the saved preference, or the default.
 #[must_use]
-pub fn first_theme(setup: &Setup) -> Theme {
+pub fn initial_theme(setup: &Setup) -> Theme {
     setup
         .theme
         .or_else(|| Theme::named(&kept(THEME)?))
@@ -340,7 +340,7 @@ fn run_script(
     prepare: impl FnOnce(&Element) -> Result<(), JsValue>,
 ) -> Result<(), JsValue> {
     let script = document().create_element("script")?;
-    script.set_attribute("src", &address_of(file)?)?;
+    script.set_attribute("src", &resolve_url(file)?)?;
     prepare(&script)?;
     document().document_element().map_or(Ok(()), |root| {
         root.append_child(&script)?;
@@ -448,7 +448,7 @@ async fn recording_of(file: &Blob) -> Result<Option<Vec<u8>>, JsValue> {
 /// reason.
 pub fn fetch_recording(address: String, then: impl FnOnce(Result<Vec<u8>, String>) + 'static) {
     let fetched = async move {
-        let response = JsFuture::from(request(&address_of(&address)?)).await?;
+        let response = JsFuture::from(request(&resolve_url(&address)?)).await?;
         let response: Fetched = response.unchecked_into();
         if !response.ok() {
             return Ok(None);
@@ -457,7 +457,7 @@ pub fn fetch_recording(address: String, then: impl FnOnce(Result<Vec<u8>, String
         recording_of(&file.unchecked_into()).await
     };
     spawn_local(async move {
-        let found = fetched.await.map_err(|error| words(&error));
+        let found = fetched.await.map_err(|error| error_message(&error));
         then(found.and_then(|found| found.ok_or_else(|| "the file is no recording".to_owned())));
     });
 }
@@ -507,7 +507,7 @@ pub fn fetch_all(files: Vec<String>, then: impl FnOnce(Option<Vec<String>>) + 's
 }
 
 async fn text_of(file: &str) -> Result<Option<String>, JsValue> {
-    let response = JsFuture::from(request(&address_of(file)?)).await?;
+    let response = JsFuture::from(request(&resolve_url(file)?)).await?;
     let response: Fetched = response.unchecked_into();
     if !response.ok() {
         return Ok(None);

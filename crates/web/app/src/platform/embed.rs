@@ -9,9 +9,9 @@ use crate::{platform::browser, state::host::MARK, update::Event};
 
 /// The host page's window.
 #[derive(Debug)]
-pub struct Around(Window);
+pub struct HostWindow(Window);
 
-impl Around {
+impl HostWindow {
     /// Installs a permanent message listener. Returns `None` if the page is not in a frame.
     #[must_use]
     pub fn listen(events: &Callback<Event>) -> Option<Self> {
@@ -31,7 +31,7 @@ impl Around {
     }
 
     /// Posts a message to the host window, which may have any origin.
-    pub fn tell(&self, message: &str) {
+    pub fn post_to_host(&self, message: &str) {
         let _ = self.0.post_message(&JsValue::from_str(message), "*");
     }
 }

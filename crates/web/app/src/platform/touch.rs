@@ -9,9 +9,9 @@ use web_sys::{Element, Event, EventTarget, MouseEvent, MouseEventInit, PointerEv
 use crate::platform::browser;
 
 /// The duration of a long press, in milliseconds.
-const REST_MS: i32 = 400;
+const LONG_PRESS_MS: i32 = 400;
 /// Maximum movement during a long press, in pixels.
-const SLACK: i32 = 10;
+const MOVE_TOLERANCE: i32 = 10;
 /// The selector for long-press targets. With the partition tool, a touch draws a line instead.
 const STORE: &str = ".stage:not(.is-partitioning) .store";
 
@@ -39,7 +39,7 @@ pub fn listen() {
             let rests = TouchState::Rests(count.get(), event.client_x(), event.client_y());
             down.set(rests);
             let finger = down.clone();
-            browser::later(REST_MS, move || {
+            browser::later(LONG_PRESS_MS, move || {
                 if finger.get() == rests {
                     finger.set(TouchState::Done);
                     open_menu(&store, &event);
@@ -53,7 +53,7 @@ pub fn listen() {
             && (event.client_x() - x)
                 .abs()
                 .max((event.client_y() - y).abs())
-                > SLACK
+                > MOVE_TOLERANCE
         {
             moved.set(TouchState::Away);
         }

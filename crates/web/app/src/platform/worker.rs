@@ -156,5 +156,5 @@ fn early_messages(worker: &Worker) -> Vec<JsValue> {
 
 /// Spawns a worker with this role from the shared worker script.
 pub(crate) fn spawn(role: &str) -> Result<Worker, port::Error> {
-    port::spawn(role, &browser::address_of(SCRIPT)?)
+    port::spawn(role, &browser::resolve_url(SCRIPT)?)
 }

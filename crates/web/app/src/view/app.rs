@@ -18,8 +18,8 @@ use crate::{
     i18n::{Locale, variants},
     motion::PLAY_MS,
     platform::{
-        browser, embed::Around, explain, focus, helper::Helper, hooks::Hooks, lab, measure, place,
-        reveal::Revealed, touch, worker::Link,
+        browser, embed::HostWindow, explain, focus, helper::Helper, hooks::Hooks, lab, measure,
+        place, reveal::Revealed, touch, worker::Link,
     },
     state::{
         Phase, State,
@@ -46,8 +46,8 @@ const RETRY_MS: i32 = 3_000;
 const NEW_MS: u64 = 5_000;
 /// The interval in real milliseconds and the number of polls while virtual time is paused. A disk
 /// may still finish a write.
-const LOOK_MS: i32 = 1_000;
-const LOOKS: u32 = 3;
+const POLL_INTERVAL_MS: i32 = 1_000;
+const POLL_COUNT: u32 = 3;
 /// The interval between playback steps, in real milliseconds.
 const PLAY_ON_MS: i32 = 100;
 /// Narrower windows get the small layout, in pixels.
@@ -110,7 +110,7 @@ pub struct App {
     lab_assets: lab::Assets,
     lab_focus: lab::Focus,
     /// The host page, if this is an embed.
-    around: Option<Around>,
+    around: Option<HostWindow>,
     /// The number of the last notice logged to the console.
     warned: u64,
     painter: Painter,
@@ -131,7 +131,7 @@ impl Component for App {
 
     fn create(ctx: &Context<Self>) -> Self {
         let setup = browser::setup();
-        let theme = browser::first_theme(&setup);
+        let theme = browser::initial_theme(&setup);
         let lang = browser::first_lang(&setup);
         browser::apply_theme(theme);
         browser::mark("lang", lang.name());
@@ -172,7 +172,7 @@ impl Component for App {
         app.state.appearance.letters = browser::first_letters();
         let embed = app.state.setup.embed;
         if embed {
-            app.around = Around::listen(&app.page);
+            app.around = HostWindow::listen(&app.page);
         }
         app.state.appearance.projector = match embed {
             true => app.state.setup.options.is_large,
@@ -200,7 +200,7 @@ impl Component for App {
             }
             AppMsg::Page(PageEvent::Lesson(FromLesson::Tell(bytes))) => {
                 self.link.send_bytes(&bytes);
-                self.pay_credit();
+                self.grant_credit();
                 false
             }
             AppMsg::Page(event) => self.on_page(ctx, event),
@@ -230,7 +230,7 @@ impl Component for App {
             AppMsg::Key(event) => self.key(&event),
             AppMsg::Credit(frame) => {
                 if frame == self.frames {
-                    self.pay_credit();
+                    self.grant_credit();
                 }
                 false
             }
@@ -238,14 +238,14 @@ impl Component for App {
                 if frame == self.frames {
                     self.dispatch(PageEvent::Tick);
                     self.paint();
-                    self.check_later(ctx, LOOK_MS, left);
+                    self.check_later(ctx, POLL_INTERVAL_MS, left);
                 }
                 false
             }
             AppMsg::Seen => {
                 // The browser may discard a hidden tab without a `pagehide` event.
                 place::save(self.state.place());
-                self.pay_credit();
+                self.grant_credit();
                 !browser::document().hidden()
             }
             AppMsg::Locale(lang, text) => {
@@ -259,7 +259,7 @@ impl Component for App {
             AppMsg::Measure => self.fit(),
             AppMsg::Hook(bytes) => {
                 self.link.send_bytes(&Uint8Array::new(&bytes).to_vec());
-                self.pay_credit();
+                self.grant_credit();
                 false
             }
         }
@@ -381,16 +381,16 @@ impl App {
         if frame.pace.running {
             let nth = self.frames;
             let credit = ctx.link().callback(move |()| AppMsg::Credit(nth));
-            browser::later(self.rest_ms(&frame), move || credit.emit(()));
+            browser::later(self.frame_interval_ms(&frame), move || credit.emit(()));
         } else {
             // The next frame is sent when something happens.
-            self.pay_credit();
-            self.check_later(ctx, PLAY_MS as i32 + 1, LOOKS);
+            self.grant_credit();
+            self.check_later(ctx, PLAY_MS as i32 + 1, POLL_COUNT);
         }
     }
 
     /// How long to wait before asking for the next frame, in real milliseconds.
-    fn rest_ms(&self, frame: &Frame) -> i32 {
+    fn frame_interval_ms(&self, frame: &Frame) -> i32 {
         let is_new = frame.pace.real_ms < NEW_MS && self.state.leader().is_none();
         let is_full = frame.facts_skipped > 0 || frame.arrived.len() == ARRIVED_SHOWN;
         let is_reduced = self.painter.is_reduced();
@@ -402,7 +402,7 @@ impl App {
     }
 
     /// Allows the conductor to send the next frame.
-    fn pay_credit(&mut self) {
+    fn grant_credit(&mut self) {
         if std::mem::take(&mut self.owes_credit) {
             self.link.send(&ToConductor::Credit);
         }
@@ -430,7 +430,7 @@ impl App {
         self.run_effects(effects);
         if by_person && asks {
             // The user sees the result of an action at once.
-            self.pay_credit();
+            self.grant_credit();
         }
     }
 
@@ -453,14 +453,14 @@ impl App {
                     }
                     self.lesson.send(message);
                 }
-                Effect::Tell(message) => self.tell(message),
+                Effect::Tell(message) => self.post_to_host(message),
                 Effect::TellRefusal(ask, why) => {
                     let reason = embed::sentence(&self.words, why);
-                    self.tell(&host::answer(*ask, Err(&reason)));
+                    self.post_to_host(&host::answer(*ask, Err(&reason)));
                 }
                 Effect::TellLink(ask, fragment) => {
-                    let link = browser::address_with(fragment).unwrap_or_default();
-                    self.tell(&host::answer(*ask, Ok(&host::quoted(&link))));
+                    let link = browser::url_with(fragment).unwrap_or_default();
+                    self.post_to_host(&host::answer(*ask, Ok(&host::quoted(&link))));
                 }
                 Effect::FetchLessons => {
                     self.fetch_for_lesson("index.toml", |_, text| ToLesson::List(text));
@@ -562,14 +562,14 @@ impl App {
         // While virtual time is paused, the next frame comes only if something else changes.
         if let Some(frame) = &self.state.frame {
             self.link.send(&ToConductor::Show(frame.region.id));
-            self.pay_credit();
+            self.grant_credit();
         }
     }
 
     /// Sends a message to the host page.
-    fn tell(&self, message: &str) {
+    fn post_to_host(&self, message: &str) {
         if let Some(around) = &self.around {
-            around.tell(message);
+            around.post_to_host(message);
         }
     }
 

@@ -134,7 +134,7 @@ pub fn list(cx: ViewContext<'_>) -> Html {
     let entry = |test: &CourseTest| {
         html! {
             <li>
-                <a href={cx.state.setup.test_address(&test.name)}
+                <a href={cx.state.setup.test_url(&test.name)}
                     data-test={test.name.clone()}>
                     <b>{ test.title() }</b><span>{ test.course.clone() }</span>
                 </a>

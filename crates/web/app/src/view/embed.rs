@@ -161,13 +161,11 @@ fn open_full(cx: ViewContext<'_>) -> Html {
         format!("&at={}", decimals(at.get() as f64 / 1e6, 6))
     });
     let address = match (setup.options.scenario, &setup.lesson) {
-        _ if cx.state.setup.is_continued() => {
-            browser::address_of_run(setup.options.recording.as_deref())
-        }
-        _ if let Some(file) = &setup.options.file => setup.exercise_address(file),
+        _ if cx.state.setup.is_continued() => browser::run_url(setup.options.recording.as_deref()),
+        _ if let Some(file) = &setup.options.file => setup.exercise_url(file),
         (Some(scenario), _) => format!("?scenario={scenario}{at}"),
-        (None, Some(_)) => setup.lessons_address() + &cx.state.lesson_parameters(),
-        (None, None) => setup.address(&setup.cluster, cx.state.settings()) + "&take_over=1",
+        (None, Some(_)) => setup.lessons_url() + &cx.state.lesson_parameters(),
+        (None, None) => setup.url(&setup.cluster, cx.state.settings()) + "&take_over=1",
     };
     let words = cx.t("embed-open-full");
     html! {

@@ -267,7 +267,7 @@ fn more(cx: ViewContext<'_>, cause: &Cause) -> Html {
             }
             if !cause.lesson.is_empty() {
                 <a class="btn" data-testid="finder-lesson"
-                    href={cx.state.setup.lesson_address(Some(&cause.lesson))}>
+                    href={cx.state.setup.lesson_url(Some(&cause.lesson))}>
                     { icon("lesson") }{ cx.t("lesson-label") }
                 </a>
             }

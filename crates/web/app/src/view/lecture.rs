@@ -29,7 +29,7 @@ pub fn heading(cx: ViewContext<'_>, file: &ScenarioFile) -> Html {
                     { goal(cx) }
                     { command_buttons::tool(cx, commands::RESET.command(), false) }
                     <a class="ib" data-testid="exercise-leave" title={leave.clone()}
-                        href={cx.state.setup.lesson_address(None)} aria-label={leave}>
+                        href={cx.state.setup.lesson_url(None)} aria-label={leave}>
                         { icon("x") }
                     </a>
                 </div>
@@ -52,7 +52,7 @@ pub fn goal(cx: ViewContext<'_>) -> Html {
             <b class="em-goal" role="status" data-testid="goal" data-reached={yes(is_reached)}>
                 { icon(sign) }{ cx.t(key) }
             </b>
-            if cx.state.can_hand_in() {
+            if cx.state.can_submit() {
                 { button(cx, "btn sm primary", "hand-in", "", "hand-in", PastMsg::Share) }
             }
         </>

@@ -37,7 +37,7 @@ pub fn lesson(cx: ViewContext<'_>) -> Html {
             <div class="ls-head">
                 { button(cx, "ls-all", "lessons-open", "lesson", "lessons-title",
                     Msg::Lesson(LessonMsg::List)) }
-                <a class="ib sm" data-testid="lesson-leave" href={address(cx, None)}
+                <a class="ib sm" data-testid="lesson-leave" href={url(cx, None)}
                     title={leave.clone()} aria-label={leave}>{ icon("x") }</a>
             </div>
             { body }
@@ -222,7 +222,7 @@ fn ending(cx: ViewContext<'_>, view: &LessonView) -> Html {
             { paragraphs(cx.state.text(&view.lesson.alone)) }
             <p class="mut">{ prose(cx.state.text(&view.lesson.paper)) }</p>
             if let Some((id, title)) = cx.state.next_lesson() {
-                <a class="btn primary" data-testid="lesson-after" href={address(cx, Some(id))}>
+                <a class="btn primary" data-testid="lesson-after" href={url(cx, Some(id))}>
                     { cx.tr("lesson-after", [("title", cx.state.text(title).to_owned().into())]) }
                 </a>
             }
@@ -239,7 +239,7 @@ pub fn list(cx: ViewContext<'_>) -> Html {
                 { for index.chapters.iter().map(|one| chapter(cx, one)) }
                 <h2>{ cx.t("own-raft-title") }</h2>
                 <ul><li>
-                    <a href={format!("{}&own_raft=lesson", address(cx, None))}>
+                    <a href={format!("{}&own_raft=lesson", url(cx, None))}>
                         <b>{ cx.t("lessons-find") }<small>{ cx.t("lessons-find-more") }</small></b>
                         <span>{ cx.tr("lesson-minutes", [("minutes", 5_usize.into())]) }</span>
                     </a>
@@ -267,7 +267,7 @@ fn chapter(cx: ViewContext<'_>, chapter: &Chapter) -> Html {
         let is_open = cx.state.setup.lesson.as_deref() == Some(lesson.id.as_str());
         html! {
             <li>
-                <a href={address(cx, Some(&lesson.id))}
+                <a href={url(cx, Some(&lesson.id))}
                     data-testid={format!("lesson-{}", lesson.id)}
                     aria-current={is_open.then_some("page")}>
                     <b>
@@ -293,7 +293,7 @@ fn path(cx: ViewContext<'_>, path: &Path) -> Html {
     let first = path.lessons.first();
     html! {
         <li>
-            <a href={address(cx, first.map(String::as_str))}>
+            <a href={url(cx, first.map(String::as_str))}>
                 <b>{ cx.state.text(&path.who) }</b>
                 <span>{ cx.tr("lessons-count", [("count", path.lessons.len().into())]) }</span>
             </a>
@@ -301,6 +301,6 @@ fn path(cx: ViewContext<'_>, path: &Path) -> Html {
     }
 }
 
-fn address(cx: ViewContext<'_>, lesson: Option<&str>) -> String {
-    cx.state.setup.lesson_address(lesson)
+fn url(cx: ViewContext<'_>, lesson: Option<&str>) -> String {
+    cx.state.setup.lesson_url(lesson)
 }

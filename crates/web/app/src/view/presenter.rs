@@ -11,7 +11,7 @@ use crate::{
     i18n::{Message, facts, variants},
     state::{
         feed::{Line, What},
-        few,
+        small_sort,
     },
     view::{
         context::{ViewContext, yes},
@@ -130,7 +130,7 @@ fn voters(cx: ViewContext<'_>, frame: &Frame, leader: &str, term: Term) -> Optio
         (*of == term && chosen == leader && fact.store.to_string() != leader).then_some(fact.store)
     };
     let mut voters: Vec<_> = cx.state.feed.lines.iter().filter_map(vote).collect();
-    few::sort_by_key(&mut voters, |voter| *voter);
+    small_sort::sort_by_key(&mut voters, |voter| *voter);
     voters.dedup();
     let last = voters.pop()?.to_string();
     if voters.is_empty() {

@@ -16,7 +16,7 @@ use crate::{
     },
     state::{
         decimals::{decimals, px},
-        geometry::CROWD,
+        geometry::COMPACT_ABOVE,
         is_alive,
         page::Overlay,
     },
@@ -226,8 +226,8 @@ fn scheduler(cx: ViewContext<'_>) -> Html {
         <div class={classes!(
                 "ru-sched", "anchor", dead.then_some("is-dead"), cut.then_some("is-cut")
             )}
-            data-testid="scheduler" data-life={variants::life(life)} data-balance={yes(balances)}
-            data-cut={yes(cut)}>
+            data-testid="scheduler" data-life={variants::process_state(life)}
+            data-balance={yes(balances)} data-cut={yes(cut)}>
             <button type="button" class="ru-sname" data-testid="scheduler-menu"
                 aria-haspopup="dialog" aria-expanded={yes(open)}
                 title={cx.t("scheduler-menu")}
@@ -237,7 +237,7 @@ fn scheduler(cx: ViewContext<'_>) -> Html {
                     { cx.t(match (dead, cut, balances) {
                         (false, true, _) => "scheduler-cut",
                         (false, false, true) => "scheduler-balances",
-                        _ => variants::life_key(life),
+                        _ => variants::process_state_key(life),
                     }) }
                 </span>
             </button>
@@ -264,7 +264,7 @@ pub fn chips(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
         return Html::default();
     };
     let here = cx.state.regions_on(store);
-    let is_crowded = frame.stores.len() > CROWD;
+    let is_crowded = frame.stores.len() > COMPACT_ABOVE;
     let chip = |&(id, leads): &(RegionId, bool)| {
         let selected = (id == frame.region.id).then_some("is-sel");
         if is_crowded {

@@ -10,7 +10,7 @@ use yew::prelude::*;
 use crate::{
     commands::Command,
     platform::browser,
-    state::{few, page::Overlay, search::fit},
+    state::{page::Overlay, search::fit, small_sort},
     update::{LessonMsg, Msg, PastMsg, PlayTest, SearchMsg},
     view::{
         context::{ViewContext, yes},
@@ -149,7 +149,7 @@ fn group(cx: ViewContext<'_>, title: String, hits: &[Hit], from: usize, at: usiz
 fn commands(cx: ViewContext<'_>) -> Vec<Hit> {
     let typed = cx.state.forms.search.text.trim();
     let mut stores = cx.state.stores();
-    few::sort_by_key(&mut stores, |store| Some(*store) != cx.state.selected);
+    small_sort::sort_by_key(&mut stores, |store| Some(*store) != cx.state.selected);
     if typed.is_empty() {
         stores.truncate(1);
     }
@@ -190,7 +190,7 @@ fn commands(cx: ViewContext<'_>) -> Vec<Hit> {
     };
     let all = cx.state.commands(&stores).into_iter();
     let mut hits: Vec<_> = all.filter_map(hit).collect();
-    few::sort_by_key(&mut hits, |(rank, _)| *rank);
+    small_sort::sort_by_key(&mut hits, |(rank, _)| *rank);
     // The same command for other stores is listed only if the user types a number.
     let mut named = SortedSet::new();
     let names_store = typed.contains(|sign: char| sign.is_ascii_digit());

@@ -427,7 +427,7 @@ fn read(link: &Scope<SubmissionsPage>, files: &Array, is_exercise: bool) {
             link.send_message(match buffer.map(|it| Uint8Array::new(&it).to_vec()) {
                 Ok(bytes) if is_exercise => Msg::Exercise(File { name, bytes }),
                 Ok(bytes) => Msg::List(bytes),
-                Err(error) => Msg::Response(Err(browser::words(&error))),
+                Err(error) => Msg::Response(Err(browser::error_message(&error))),
             });
         });
     }

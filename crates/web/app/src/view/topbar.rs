@@ -8,7 +8,7 @@ use crate::{
         format::{factor, measured},
         variants,
     },
-    state::{Phase, appearance::Theme, few, page::Overlay, setup::DEFAULT_CLUSTER},
+    state::{Phase, appearance::Theme, page::Overlay, setup::DEFAULT_CLUSTER, small_sort},
     update::{Msg, PageMsg, PastMsg, TimeMsg},
     view::{
         button::{button_unless, icon_button},
@@ -146,7 +146,7 @@ pub fn speeds(cx: ViewContext<'_>, offered: &[u32]) -> Html {
     let mut all = offered.to_vec();
     if !all.contains(&now) {
         all.push(now);
-        few::sort_by_key(&mut all, |speed| *speed);
+        small_sort::sort_by_key(&mut all, |speed| *speed);
     }
     let choice = |permille: &u32| Choice {
         id: format!("speed-{permille}"),

@@ -113,7 +113,7 @@ impl Live {
     /// Saves the cluster if a save is due. Must be called between rounds, so that the saved state
     /// is consistent.
     pub(super) fn save(&mut self, real: u64) {
-        let (running, seen) = (self.passes(), self.is_seen());
+        let (running, seen) = (self.is_advancing(), self.is_seen());
         let autosave = &mut self.autosave;
         let due = autosave.wanted || running;
         if autosave.busy || real < autosave.next_us || !due {
@@ -126,7 +126,7 @@ impl Live {
         }
         autosave.wanted = false;
         autosave.last = Some((saved.clone(), real));
-        self.keep_chunk();
+        self.flush_chunk();
         let Some(db) = self.handle.saves_to().cloned() else {
             return;
         };
@@ -171,7 +171,7 @@ impl Live {
     }
 
     /// Moves newly recorded data into a pending chunk.
-    pub(super) fn keep_chunk(&mut self) {
+    pub(super) fn flush_chunk(&mut self) {
         let chunk = Bytes::from(self.conductor.take_chunk());
         if !chunk.is_empty() {
             self.replay.continue_recording(&chunk);
@@ -180,8 +180,8 @@ impl Live {
     }
 
     /// Performs a final save before another tab takes over the cluster.
-    pub(super) async fn save_at_last(&mut self) {
-        self.keep_chunk();
+    pub(super) async fn final_save(&mut self) {
+        self.flush_chunk();
         if let Some(db) = self.handle.saves_to() {
             let ended = ClusterDb::save(db, &self.conductor.saved(), &self.autosave.chunks).await;
             if let Err(error) = ended {

@@ -24,7 +24,7 @@ const TABLES: [&str; 2] = [CLUSTER, RECORDING];
 const SAVED: &str = "saved";
 /// Key of a tombstone in [`CLUSTER`]. It indicates that the cluster was deleted intentionally, so
 /// its stores' disks may be wiped.
-const FORGOTTEN: &str = "forgotten";
+const TOMBSTONE: &str = "forgotten";
 
 /// A chunk of the recording, keyed by segment and sequence number.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -100,8 +100,8 @@ impl ClusterDb {
     }
 
     /// Returns whether the cluster has a tombstone. Its disks may not have been wiped yet.
-    pub(crate) async fn has_forgotten(&self) -> Result<bool, DiskError> {
-        Ok(!self.row(FORGOTTEN).await?.is_undefined())
+    pub(crate) async fn has_tombstone(&self) -> Result<bool, DiskError> {
+        Ok(!self.row(TOMBSTONE).await?.is_undefined())
     }
 
     async fn row(&self, key: &str) -> Result<JsValue, DiskError> {
@@ -169,7 +169,7 @@ impl ClusterDb {
     /// Deletes the cluster and its recording.
     pub(crate) async fn forget(&self) -> Result<(), DiskError> {
         match self
-            .replace_all(Some((FORGOTTEN, &JsValue::TRUE)), &[])
+            .replace_all(Some((TOMBSTONE, &JsValue::TRUE)), &[])
             .await
         {
             // No space for the tombstone, so only delete. If the disks are not wiped now, the user

@@ -35,7 +35,7 @@ pub(super) fn open(
     settings: Settings,
 ) {
     spawn_local(async move {
-        handle.tell_opened(false);
+        handle.notify_opened(false);
         match replay(&host, &recording).await {
             Ok(run) if !host.is_over() => {
                 let mut live = Live::take_over(&host, Rc::clone(&handle), run);
@@ -47,7 +47,7 @@ pub(super) fn open(
                     return;
                 }
                 host.go_live(live);
-                host.with_live(|live| live.tell_scripted(Ok(true)));
+                host.with_live(|live| live.notify_script_result(Ok(true)));
             }
             Ok(_) => {}
             // Do not fall back: a new cluster would overwrite the saved one.
@@ -55,7 +55,7 @@ pub(super) fn open(
             Err(reason) => {
                 host.recording.take();
                 host.create(handle, settings).await;
-                host.with_live(|live| live.tell_scripted(Err(reason)));
+                host.with_live(|live| live.notify_script_result(Err(reason)));
             }
         }
     });
@@ -82,7 +82,7 @@ async fn replay(host: &ConductorWorker, recording: &[u8]) -> Result<Continued<Se
         PAGE.send(&FromConductor::Frame(Box::new(run.frame())));
         if port::real_us() >= turn_us + TURN_US {
             TimeoutFuture::new(0).await;
-            if host.has_heard(&ToConductor::EndReplay) {
+            if host.has_received(&ToConductor::EndReplay) {
                 return Err("it was canceled".to_owned());
             }
             turn_us = port::real_us();
@@ -92,7 +92,7 @@ async fn replay(host: &ConductorWorker, recording: &[u8]) -> Result<Continued<Se
 
 impl ConductorWorker {
     /// Returns whether the page has sent `message` while the cluster was opening.
-    fn has_heard(&self, message: &ToConductor) -> bool {
+    fn has_received(&self, message: &ToConductor) -> bool {
         match &*self.phase.borrow() {
             Phase::Opening(backlog) => backlog.contains(message),
             Phase::Waiting | Phase::Shut(_) | Phase::Live(_) | Phase::Over => false,
@@ -119,7 +119,7 @@ impl Live {
         let Some(db) = self.handle.saves_to().cloned() else {
             return Ok(());
         };
-        self.keep_chunk();
+        self.flush_chunk();
         let chunks = self.autosave.chunks.make_contiguous();
         db.create(&self.conductor.saved(), chunks).await
     }

@@ -51,7 +51,7 @@ const UNSEEN_US: u64 = 120_000;
 const HIDDEN_BEAT_US: u64 = 1_000_000;
 /// Inactivity period after which an idle cluster on a hidden page is suspended, in virtual
 /// microseconds.
-const QUIET_US: u64 = 10_000_000;
+const IDLE_TIMEOUT_US: u64 = 10_000_000;
 /// Minimum interval between frames, in real microseconds.
 const FRAMES_APART_US: u64 = 15_000;
 /// Minimum interval between frames while rounds run back to back. Waiting longer lets the frame
@@ -197,7 +197,7 @@ impl Live {
             }
             ToConductor::Hook(Hook::PanicReplay) => self.replay.send(&ToReplay::Panic),
             ToConductor::Credit => self.frames.credit = true,
-            ToConductor::Seen(seen) => self.see(seen),
+            ToConductor::Seen(seen) => self.set_visible(seen),
             ToConductor::Script {
                 lines,
                 sequel,
@@ -243,7 +243,7 @@ impl Live {
     }
 
     /// Handles a change in page visibility.
-    fn see(&mut self, seen: bool) {
+    fn set_visible(&mut self, seen: bool) {
         let real = port::real_us();
         self.frames.seen = seen;
         if self.clock.is_running() {
@@ -297,7 +297,7 @@ impl Live {
         if let Some(host) = self.host.upgrade() {
             host.pool.borrow_mut().terminate(store);
         }
-        self.queries.silence(store);
+        self.queries.fail_for_store(store);
         self.memory.crash(store);
         self.disk_faults.cancel_start(store);
         self.note_storage(Some(store), false);
@@ -313,7 +313,7 @@ impl Live {
             }
             FromStore::StorageFull => self.note_storage(Some(store), true),
             FromStore::DiskRefused { reason } => notice(Notice::DiskRefused { store, reason }),
-            FromStore::Ended(stop) => self.die(store, stop),
+            FromStore::Ended(stop) => self.on_store_died(store, stop),
             FromStore::View(question, view) => self.queries.view(question, view),
             FromStore::Hash(question, hash) => self.queries.hash(question, hash),
         }
@@ -335,7 +335,7 @@ impl Live {
         self.frames.stale = true;
     }
 
-    fn die(&mut self, store: StoreId, stop: Stop) {
+    fn on_store_died(&mut self, store: StoreId, stop: Stop) {
         self.conductor.died(store, stop.clone());
         self.on_store_stopped(store, stop);
     }
@@ -423,8 +423,8 @@ impl Live {
     /// Does all work that is ready, then sets the timer for the next wakeup.
     pub(super) fn drive(&mut self) {
         let real = port::real_us();
-        self.queries.give_up(real);
-        if self.passes() && real >= self.beat_us {
+        self.queries.expire(real);
+        if self.is_advancing() && real >= self.beat_us {
             self.begin_beat(real);
         }
         self.is_busy = false;
@@ -467,7 +467,7 @@ impl Live {
             let owed = self.conductor.pending_outputs();
             return self.wait_for(owed, real);
         }
-        self.judge();
+        self.forward_history();
         if self.clock.is_running() && self.frames.seen {
             self.replay.follow(real);
         }
@@ -497,7 +497,7 @@ impl Live {
         };
         match next {
             Next::Round(round) => {
-                self.hand_out(round);
+                self.dispatch(round);
                 true
             }
             Next::Held(owed) => self.wait_for(owed, real),
@@ -522,7 +522,7 @@ impl Live {
 
     /// Forwards the client history to the replay worker. On an invariant violation, pauses virtual
     /// time and notifies the page.
-    fn judge(&mut self) {
+    fn forward_history(&mut self) {
         self.replay.watch(self.conductor.take_history());
         if self.conductor.take_reached() {
             self.run(Run::Pause);
@@ -536,7 +536,7 @@ impl Live {
         PAGE.send(&FromConductor::Violated(violation));
     }
 
-    fn hand_out(&mut self, round: Round) {
+    fn dispatch(&mut self, round: Round) {
         self.steps = self.steps.saturating_sub(1);
         self.waits.clear();
         self.frames.stale = true;
@@ -571,7 +571,7 @@ impl Live {
         for wait in owed {
             self.waits.entry(wait).or_insert(real);
         }
-        let patience = self.patience_us();
+        let patience = self.timeout_us();
         let due = |since: &u64| real.saturating_sub(*since) >= patience;
         let late = self.waits.iter().filter(|(_, since)| due(since));
         let late: Vec<Owed> = late.map(|(owed, _)| *owed).collect();
@@ -586,7 +586,7 @@ impl Live {
     }
 
     /// Returns the timeout for a store or a disk, in real microseconds.
-    const fn patience_us(&self) -> u64 {
+    const fn timeout_us(&self) -> u64 {
         if self.is_simulated {
             // Simulated stores respond synchronously, so waiting longer cannot help.
             0
@@ -695,10 +695,10 @@ impl Live {
         if self.is_busy {
             return Some(0);
         }
-        let patience = self.patience_us();
+        let patience = self.timeout_us();
         let late = self.waits.values().min().map(|since| since + patience);
         let between = !self.conductor.is_round_open();
-        let saving = self.autosave.deadline(self.passes(), self.is_seen());
+        let saving = self.autosave.deadline(self.is_advancing(), self.is_seen());
         let next = self.next_at.map(|at| self.clock.due_us(at));
         let shown = self.frames.seen && self.frames.credit;
         let beat = if shown {
@@ -706,7 +706,7 @@ impl Live {
         } else {
             next.map(|at| at.max(self.beat_us + UNSEEN_US))
         };
-        let passes = self.passes() && self.waits.is_empty();
+        let passes = self.is_advancing() && self.waits.is_empty();
         let wakes = [
             self.queries.deadline(),
             late,
@@ -718,9 +718,9 @@ impl Live {
     }
 
     /// Returns whether virtual time is advancing. It is suspended when the page is hidden and there
-    /// has been no activity other than heartbeats for `QUIET_US`.
-    pub(super) fn passes(&self) -> bool {
-        let is_quiet = self.conductor.now().since(self.news_at) >= QUIET_US;
+    /// has been no activity other than heartbeats for `IDLE_TIMEOUT_US`.
+    pub(super) fn is_advancing(&self) -> bool {
+        let is_quiet = self.conductor.now().since(self.news_at) >= IDLE_TIMEOUT_US;
         let rests = !self.frames.seen && is_quiet && self.conductor.is_idle();
         self.clock.is_running() && (!rests || self.scripts.is_preparing)
     }

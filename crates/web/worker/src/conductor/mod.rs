@@ -41,7 +41,7 @@ use worker_pool::{WorkerId, WorkerPool};
 const PAGE: port::Server<ToConductor, FromConductor> = port::Server::NEW;
 
 /// Number of nodes in the default cluster: five stores and a scheduler.
-const USUAL_MACHINES: usize = 6;
+const DEFAULT_NODES: usize = 6;
 
 /// Starts the conductor. If `is_simulated` is set, the stores run in this worker with in-memory
 /// disks.
@@ -54,7 +54,7 @@ pub fn run_continued() {
     start(true, Some(continued::open));
 }
 
-fn start(is_simulated: bool, go_on: Option<GoOn>) {
+fn start(is_simulated: bool, go_on: Option<ResumeFn>) {
     port::on_panic(|message| {
         let message = message.to_owned();
         PAGE.send(&FromConductor::Fatal { message });
@@ -67,7 +67,7 @@ fn start(is_simulated: bool, go_on: Option<GoOn>) {
         recording: RefCell::default(),
     });
     // Worker startup dominates load time, so begin before the page opens a cluster.
-    host.pool.borrow_mut().warm_up(USUAL_MACHINES);
+    host.pool.borrow_mut().warm_up(DEFAULT_NODES);
     port::listen(move |data| {
         match PAGE.decode(data) {
             Ok(message) => host.on_page_message(message),
@@ -89,13 +89,13 @@ fn notice(notice: Notice) {
 
 /// Resumes a cluster from a recording. A function pointer keeps this code out of the live cluster's
 /// WebAssembly module.
-type GoOn = fn(Rc<ConductorWorker>, Rc<ClusterHandle>, Rc<[u8]>, Settings);
+type ResumeFn = fn(Rc<ConductorWorker>, Rc<ClusterHandle>, Rc<[u8]>, Settings);
 
 /// The state that all callbacks of this worker share.
 struct ConductorWorker {
     pool: RefCell<WorkerPool>,
     phase: RefCell<Phase>,
-    go_on: Option<GoOn>,
+    go_on: Option<ResumeFn>,
     /// The recording to resume from, or `None` to start a new cluster.
     recording: RefCell<Option<Rc<[u8]>>>,
 }
@@ -190,7 +190,7 @@ impl ConductorWorker {
     fn renew(self: &Rc<Self>, handle: Rc<ClusterHandle>, settings: Settings) {
         self.pool.borrow_mut().terminate_all();
         let host = Rc::clone(self);
-        spawn_local(async move { host.create_anew(handle, settings).await });
+        spawn_local(async move { host.recreate(handle, settings).await });
     }
 
     /// Enters the `Live` phase and handles the queued page messages.

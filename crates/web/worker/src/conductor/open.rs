@@ -17,7 +17,7 @@ use web_sys::{BroadcastChannel, MessageEvent};
 use super::{ConductorWorker, PAGE, Phase, cluster_db::ClusterDb, live::Live};
 use crate::{
     disk::{Disk, DiskError, Durability},
-    locks::{self, How, Lock},
+    locks::{self, Lock, LockMode},
     stored_clusters::{Leftovers, claim_new, is_taken, leftovers, lock_disk, wipe_all},
 };
 
@@ -31,9 +31,9 @@ const GRACE_TRIES: u32 = 12;
 /// Broadcast to request a takeover of the cluster.
 const TAKE_OVER: &str = "take over";
 /// Broadcast before opening the cluster, to detect a current owner.
-const WHO_IS_THERE: &str = "who is there";
-/// The current owner's reply to `WHO_IS_THERE`.
-const HERE: &str = "here";
+const PROBE: &str = "who is there";
+/// The current owner's reply to `PROBE`.
+const PROBE_REPLY: &str = "here";
 
 /// A cluster locked by this conductor, whether or not it is running.
 pub(super) struct ClusterHandle {
@@ -64,7 +64,7 @@ impl ClusterHandle {
     }
 
     /// Notifies the page that the cluster is open.
-    pub(super) fn tell_opened(&self, resumed: bool) {
+    pub(super) fn notify_opened(&self, resumed: bool) {
         PAGE.send(&FromConductor::Opened {
             cluster: self.cluster.clone(),
             resumed,
@@ -97,13 +97,13 @@ impl TabProbe {
         let channel = BroadcastChannel::new(name).ok().map(|inner| {
             let heard = Rc::clone(&answered);
             let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
-                if event.data().as_string().as_deref() == Some(HERE) {
+                if event.data().as_string().as_deref() == Some(PROBE_REPLY) {
                     heard.set(true);
                 }
             });
             inner.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
             // A failure only makes the wait longer.
-            let _ = inner.post_message(&JsValue::from_str(WHO_IS_THERE));
+            let _ = inner.post_message(&JsValue::from_str(PROBE));
             Channel {
                 inner,
                 _on_message: on_message,
@@ -155,7 +155,7 @@ impl ConductorWorker {
             }
             Ok(None) => match unsaved_disks(&handle).await {
                 Ok(Leftovers::None) => self.create(handle, settings).await,
-                Ok(Leftovers::Forgotten) => self.create_anew(handle, settings).await,
+                Ok(Leftovers::Forgotten) => self.recreate(handle, settings).await,
                 Ok(Leftovers::Orphans) => self.shut(
                     handle,
                     OpenError::Corrupt {
@@ -183,11 +183,7 @@ impl ConductorWorker {
     }
 
     /// Deletes the saved cluster, wipes every disk and creates a new cluster.
-    pub(super) async fn create_anew(
-        self: &Rc<Self>,
-        handle: Rc<ClusterHandle>,
-        settings: Settings,
-    ) {
+    pub(super) async fn recreate(self: &Rc<Self>, handle: Rc<ClusterHandle>, settings: Settings) {
         if let Err(error) = settings.validate() {
             return self.shut(handle, error.into());
         }
@@ -203,7 +199,7 @@ impl ConductorWorker {
         match wiped {
             // Wiping may have freed enough space to use the default backend again.
             Ok(()) => {
-                let handle = handle.with_disks(self.usual_disks());
+                let handle = handle.with_disks(self.default_disks());
                 self.create(handle, settings).await;
             }
             Err(error) => self.shut(handle, browser(&error)),
@@ -255,7 +251,7 @@ impl ConductorWorker {
         if self.is_over() {
             return;
         }
-        handle.tell_opened(resumed);
+        handle.notify_opened(resumed);
         let mut live = Live::new(Rc::downgrade(self), handle, conductor);
         live.take_copies(copies);
         if live.handle.disks == in_memory(&DiskError::Full) {
@@ -265,7 +261,7 @@ impl ConductorWorker {
     }
 
     /// Returns the disk backend to use if the browser allows it.
-    fn usual_disks(&self) -> DiskKind {
+    fn default_disks(&self) -> DiskKind {
         match self.pool.borrow().is_simulated() {
             true => DiskKind::Simulated,
             false => DiskKind::IndexedDb,
@@ -285,7 +281,7 @@ impl ConductorWorker {
             lock: RefCell::default(),
             channel: RefCell::default(),
         };
-        let disks = self.usual_disks();
+        let disks = self.default_disks();
         let is_branch = cluster.is_branch() && self.go_on.is_some();
         if disks == DiskKind::Simulated && !is_branch {
             return Ok(Ok(without_db(disks)));
@@ -333,7 +329,7 @@ impl ConductorWorker {
         }
         let on_stolen = || {
             let host = Rc::clone(self);
-            move || host.lose(false)
+            move || host.hand_over(false)
         };
         claim_new("cluster", on_stolen).await.map(Some)
     }
@@ -345,12 +341,12 @@ impl ConductorWorker {
     ) -> Result<Option<Lock>, locks::LockError> {
         let on_stolen = || {
             let host = Rc::clone(self);
-            move || host.lose(false)
+            move || host.hand_over(false)
         };
         if !take_over {
             let asking = TabProbe::new(name);
             for _ in 0..GRACE_TRIES {
-                let lock = locks::hold(name, How::WaitFor(GRACE_MS), on_stolen()).await?;
+                let lock = locks::hold(name, LockMode::WaitFor(GRACE_MS), on_stolen()).await?;
                 if lock.is_some() || asking.answered.get() {
                     return Ok(lock);
                 }
@@ -362,11 +358,11 @@ impl ConductorWorker {
             let _ = channel.post_message(&JsValue::from_str(TAKE_OVER));
             channel.close();
         }
-        let given = locks::hold(name, How::WaitFor(HAND_OVER_MS), on_stolen()).await?;
+        let given = locks::hold(name, LockMode::WaitFor(HAND_OVER_MS), on_stolen()).await?;
         if given.is_some() {
             return Ok(given);
         }
-        locks::hold(name, How::Steal, on_stolen()).await
+        locks::hold(name, LockMode::Steal, on_stolen()).await
     }
 
     fn listen(self: &Rc<Self>, handle: &ClusterHandle) {
@@ -380,11 +376,11 @@ impl ConductorWorker {
         let here = inner.clone();
         let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
             match (event.data().as_string().as_deref(), host.upgrade()) {
-                (Some(WHO_IS_THERE), Some(_)) => {
+                (Some(PROBE), Some(_)) => {
                     // If the other tab misses this reply, it times out with the same result.
-                    let _ = here.post_message(&JsValue::from_str(HERE));
+                    let _ = here.post_message(&JsValue::from_str(PROBE_REPLY));
                 }
-                (Some(TAKE_OVER), Some(host)) => host.lose(true),
+                (Some(TAKE_OVER), Some(host)) => host.hand_over(true),
                 _ => {}
             }
         });
@@ -398,14 +394,14 @@ impl ConductorWorker {
 
     /// Hands the cluster over to another tab: terminates the stores, saves the cluster if the
     /// handover was requested (`asked`), and releases the lock.
-    fn lose(self: &Rc<Self>, asked: bool) {
+    fn hand_over(self: &Rc<Self>, asked: bool) {
         self.pool.borrow_mut().terminate_all();
         let before = self.phase.replace(Phase::Over);
         spawn_local(async move {
             let handle = match before {
                 Phase::Live(mut live) => {
                     if asked {
-                        live.save_at_last().await;
+                        live.final_save().await;
                     }
                     Some(live.handle())
                 }

@@ -76,7 +76,7 @@ impl PendingQueries {
     }
 
     /// Fails the pending queries to a terminated store.
-    pub(super) fn silence(&mut self, store: StoreId) {
+    pub(super) fn fail_for_store(&mut self, store: StoreId) {
         let gone = self.views.extract_if(|_, view| view.store == store);
         for (_, PendingView { ask, .. }) in gone {
             answer(ask, Err(QueryError::Silent { store }));
@@ -87,7 +87,7 @@ impl PendingQueries {
     }
 
     /// Expires the queries that have timed out.
-    pub(super) fn give_up(&mut self, real: u64) {
+    pub(super) fn expire(&mut self, real: u64) {
         let late = self.views.extract_if(|_, view| view.until_us <= real);
         for (_, PendingView { ask, store, .. }) in late {
             answer(ask, Err(QueryError::Silent { store }));
@@ -219,7 +219,7 @@ impl Live {
 
     /// Reads the recording up to the last completed round.
     fn read_recording(&mut self) -> impl Future<Output = Result<Vec<u8>, DiskError>> + use<> {
-        self.keep_chunk();
+        self.flush_chunk();
         let mine: Vec<_> = self.autosave.chunks.iter().cloned().collect();
         let handle = self.handle();
         async move {
@@ -233,7 +233,7 @@ impl Live {
     /// Dispatches queued jobs to the replay worker. Must be called between rounds.
     pub(super) fn serve_replay(&mut self) {
         while let Some((ask, job)) = self.replay.next_job() {
-            self.keep_chunk();
+            self.flush_chunk();
             if self.replay.has_recording() {
                 self.replay.begin_job(ask, job);
                 continue;

@@ -138,14 +138,14 @@ impl Live {
             self.scripts = Scripts::default();
         }
         if was_preparing {
-            self.tell_scripted(result);
+            self.notify_script_result(result);
         } else if result.is_err() {
             PAGE.send(&FromConductor::Scripted(result));
         }
     }
 
     /// Pauses the cluster and reports the script's result to the page.
-    pub(super) fn tell_scripted(&mut self, result: Result<bool, String>) {
+    pub(super) fn notify_script_result(&mut self, result: Result<bool, String>) {
         self.run(Run::Pause);
         // Send a frame first, so that the page has the final state when it gets the result.
         self.show_at_once();

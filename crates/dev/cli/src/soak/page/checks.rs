@@ -185,7 +185,7 @@ fn is_caught_up(session: &Session, id: RegionId) -> bool {
         return false;
     };
     let members = leader.conf_state();
-    let runs = |store| session.page.life(store) == Some(Life::Up);
+    let runs = |store| session.page.process_state(store) == Some(Life::Up);
     let mut voters = region
         .peers
         .iter()

@@ -10,7 +10,7 @@ pub(super) type Place = usize;
 /// Maximum lines searched for a server's adjacent step. Other servers' lines are interleaved.
 const STEP_LINES: usize = 64;
 /// Maximum age in microseconds of a message that counts as having just arrived.
-const RIGHT_BEFORE_US: u64 = 1_000;
+const ARRIVAL_WINDOW_US: u64 = 1_000;
 
 /// The lines of a trace, excluding program output.
 pub(super) struct Lines<'a>(Vec<Indexed<'a>>);
@@ -249,7 +249,7 @@ impl<'a> Lines<'a> {
                 ..
             }
         );
-        let is_near = self.us(place).saturating_sub(self.us(before)) < RIGHT_BEFORE_US;
+        let is_near = self.us(place).saturating_sub(self.us(before)) < ARRIVAL_WINDOW_US;
         (is_arrival && is_near).then_some(before)
     }
 }

@@ -44,7 +44,7 @@ impl Rpc<'_> {
     /// on arrival, so until then a vote is inferred from the voter's state.
     pub(super) fn is_granted(&self) -> Option<bool> {
         match &self.reply {
-            Some((_, reply)) => reply.says_yes(self.kind),
+            Some((_, reply)) => reply.is_success(self.kind),
             None => self.vote.map(|_| true),
         }
     }

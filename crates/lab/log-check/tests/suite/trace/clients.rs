@@ -3,7 +3,7 @@
 use log_check::trace::BrokenRule;
 use types::verdict::Invariant;
 
-use super::support::{Server, Trace, cluster, is_story};
+use super::support::{Server, Trace, assert_explanation, cluster};
 use crate::support::{en, zh};
 
 /// Builds a trace of client operations.
@@ -57,7 +57,7 @@ impl Clients {
         self.trace.broken()
     }
 
-    fn accuses_nobody(&self) {
+    fn assert_no_violation(&self) {
         assert_eq!(self.broken(), None);
     }
 }
@@ -68,7 +68,7 @@ fn stale_read_cites_missed_write() {
     clients.write(1, "Put", "13");
     clients.write(1, "Put", "14");
     clients.get(3, "13");
-    is_story(
+    assert_explanation(
         &clients.trace,
         "Get(x) by client 3 misses an earlier put by client 1",
         "",
@@ -93,13 +93,13 @@ fn detects_lost_and_duplicated_appends() {
     clients.write(1, "Append", "a1");
     clients.write(2, "Append", "b1");
     clients.get(2, "a1b1");
-    clients.accuses_nobody();
+    clients.assert_no_violation();
     let mut twice = Clients {
         trace: clients.trace.clone(),
         ..clients
     };
     clients.get(1, "a1");
-    is_story(
+    assert_explanation(
         &clients.trace,
         "Get(x) by client 1 misses an earlier append by client 2",
         "",
@@ -110,7 +110,7 @@ fn detects_lost_and_duplicated_appends() {
         ],
     );
     twice.get(1, "a1b1a1");
-    let title = twice.trace.story().0;
+    let title = twice.trace.explanation().0;
     assert_eq!(
         title,
         "Get(x) by client 1 returns a duplicate of a value that client 1 appended once"
@@ -124,9 +124,9 @@ fn detects_non_monotonic_reads() {
     // The outcome of this put is unknown until client 2 reads its value.
     clients.ask(1, "Put", ",\"value\":\"14\"");
     clients.get(2, "14");
-    clients.accuses_nobody();
+    clients.assert_no_violation();
     clients.get(3, "13");
-    let title = clients.trace.story().0;
+    let title = clients.trace.explanation().0;
     assert_eq!(
         title,
         "Get(x) by client 3 misses a value that client 2 had already read"
@@ -141,7 +141,7 @@ fn pending_request_may_or_may_not_take_effect() {
         clients.ask(2, "Append", ",\"value\":\"b\"");
         clients.ask(3, "Append", ",\"value\":\"c\"");
         clients.get(1, read);
-        clients.accuses_nobody();
+        clients.assert_no_violation();
         // The append may still take effect later, but only once.
         clients.get(1, &format!("{read}b"));
         assert_eq!(clients.broken().is_some(), read.contains('b'), "{read}");
@@ -157,7 +157,7 @@ fn checks_versioned_puts() {
     clients.put_at(1, "c", 1, "ErrMaybe");
     clients.get_at(3, "b", 2);
     clients.put_at(3, "d", 2, "OK");
-    clients.accuses_nobody();
+    clients.assert_no_violation();
     let all = clients.trace.clone();
     let after = |change: &dyn Fn(&mut Clients)| {
         let mut clients = Clients {
@@ -165,7 +165,7 @@ fn checks_versioned_puts() {
             asked: 100,
         };
         change(&mut clients);
-        clients.trace.story().0
+        clients.trace.explanation().0
     };
     assert_eq!(
         after(&|clients| clients.put_at(1, "e", 2, "OK")),
@@ -195,7 +195,7 @@ fn missing_key_is_not_an_unwritten_value() {
     clients.get_at(3, "", 0);
     clients.put_at(2, "b", 0, "ErrVersion");
     clients.get_at(3, "", 0);
-    let title = clients.trace.story().0;
+    let title = clients.trace.explanation().0;
     assert_eq!(
         title,
         "No ordering of the requests explains the result of Get(x) for client 3"
@@ -211,7 +211,7 @@ fn detects_read_of_rejected_put() {
     clients.put_at(2, "c", 1, "ErrVersion");
     clients.answer(put, ",\"error\":\"ErrVersion\"");
     clients.get_at(3, "b", 2);
-    is_story(
+    assert_explanation(
         &clients.trace,
         "Get(x) by client 3 returns the value of a rejected put by client 1",
         "",
@@ -231,10 +231,10 @@ fn decodes_prefix_compressed_values() {
     clients.write(2, "Append", "er");
     let ask = clients.ask(1, "Get", "");
     clients.answer(ask, &format!(",\"after\":[{read},10],\"value\":\"er\""));
-    clients.accuses_nobody();
+    clients.assert_no_violation();
     let ask = clients.ask(1, "Get", "");
     clients.answer(ask, &format!(",\"after\":[{read},10],\"value\":\"ere\""));
-    let last = clients.trace.story().2.pop();
+    let last = clients.trace.explanation().2.pop();
     assert_eq!(last.as_deref(), Some("Client 1 gets \"long\"ere for x"));
 }
 
@@ -247,7 +247,7 @@ fn ignores_keys_with_unknown_values() {
     let ask = clients.ask(2, "Get", "");
     clients.answer(ask, ",\"value\":null");
     clients.get(1, "never written");
-    clients.accuses_nobody();
+    clients.assert_no_violation();
     // Malformed lines are ignored.
     for wrong in [
         "\"answer\":99",
@@ -256,7 +256,7 @@ fn ignores_keys_with_unknown_values() {
     ] {
         clients.trace.line(wrong);
     }
-    clients.accuses_nobody();
+    clients.assert_no_violation();
 }
 
 #[test]
@@ -272,16 +272,16 @@ fn new_cluster_resets_client_history() {
         clients.trace.restart(id, |_| {});
     }
     clients.get(1, "a");
-    clients.accuses_nobody();
+    clients.assert_no_violation();
     for id in 0..3 {
         clients.trace.servers[id] = Server::default();
         clients.trace.start(id);
     }
     clients.get(1, "");
-    clients.accuses_nobody();
+    clients.assert_no_violation();
     clients.trace.print("=== RUN   TestOther");
     clients.get(1, "");
-    clients.accuses_nobody();
+    clients.assert_no_violation();
 }
 
 #[test]
@@ -301,7 +301,7 @@ fn truncated_history_is_not_a_violation() {
         clients.trace.restart(id, |_| {});
     }
     clients.get(1, "c");
-    clients.accuses_nobody();
+    clients.assert_no_violation();
 }
 
 #[test]
@@ -318,7 +318,7 @@ fn pending_request_survives_early_restart() {
     clients.trace.replicate(0, &[1, 2]);
     clients.answer(early, "");
     clients.get(2, "a");
-    clients.accuses_nobody();
+    clients.assert_no_violation();
     clients.trace.restart(1, |_| {});
     clients.get(2, "");
     assert!(clients.broken().is_some(), "the data are gone");

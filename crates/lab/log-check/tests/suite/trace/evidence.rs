@@ -28,8 +28,8 @@ fn changes(evidence: &Evidence) -> Vec<String> {
 #[test]
 fn vote_shows_request_change_and_response() {
     let mut trace = cluster(3);
-    trace.stand(0);
-    trace.stand(2);
+    trace.campaign(0);
+    trace.campaign(2);
     trace.ask(0, 1, true);
     trace.ask(2, 1, true);
     let [first, second] = &facts(&trace)[..] else {
@@ -46,8 +46,8 @@ fn vote_shows_request_change_and_response() {
 #[test]
 fn vote_shows_intermediate_value_under_one_lock() {
     let mut trace = cluster(3);
-    trace.stand(0);
-    trace.stand(2);
+    trace.campaign(0);
+    trace.campaign(2);
     trace.ask(0, 1, true);
     let rpc = trace.ask_only(2, 1);
     trace.line(concat!(
@@ -83,7 +83,7 @@ fn lost_entry_is_highlighted_in_old_log() {
 #[test]
 fn shows_persisted_vote_only_while_it_differs() {
     let mut trace = cluster(3);
-    trace.stand(0);
+    trace.campaign(0);
     let life = trace.servers[1].life;
     let saved = |vote| format!(r#""saved":1,"life":{life},"term":1,"vote":{vote},"last":0"#);
     trace.line(&saved(-1));
@@ -135,7 +135,7 @@ fn omits_entry_missing_from_sender_states() {
         r#""Term":1,"PrevLogIndex":0,"Entries":[[2,1],[1,3]]"#,
     );
     let [sends] = &facts(&trace)[..] else {
-        panic!("not one moment: {:?}", trace.story());
+        panic!("not one moment: {:?}", trace.explanation());
     };
     assert_eq!((sends.subject, sends.entry), (Subject::Sent, Some(3)));
 }

@@ -2,7 +2,7 @@
 
 mod clients;
 mod evidence;
-mod innocent;
+mod false_positives;
 mod order;
 mod regions;
 mod report;

@@ -26,7 +26,7 @@ fn snapshot_installed_after_newer_entries_is_stale() {
     trace.wait(5).apply_snapshot(0, 2);
     trace.set(0, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 2);
     trace.print(TESTER);
-    let (title, line, _) = trace.story();
+    let (title, line, _) = trace.explanation();
     assert_eq!((title.as_str(), line.as_str()), (OLD, "InstallSnapshot"));
 }
 
@@ -38,7 +38,7 @@ fn repeated_snapshot_is_stale() {
     trace.apply(0, 3, 100);
     trace.wait(5).apply_snapshot(0, 2);
     trace.print(TESTER);
-    assert_eq!(trace.story().0, OLD);
+    assert_eq!(trace.explanation().0, OLD);
 }
 
 #[test]
@@ -55,7 +55,7 @@ fn entry_after_snapshot_blames_snapshot_handler() {
     sets_applied(&mut trace, "raft.go:700 applier");
     trace.apply(0, 2, 100);
     trace.print("server 0 apply out of order, expected index 4, got 2");
-    assert_eq!(trace.story().1, "raft.go:520 InstallSnapshot");
+    assert_eq!(trace.explanation().1, "raft.go:520 InstallSnapshot");
 }
 
 #[test]
@@ -65,7 +65,7 @@ fn reordered_entry_after_restart_is_not_a_duplicate() {
     trace.apply_snapshot(0, 3);
     trace.apply(0, 2, 100);
     trace.print("server 0 apply out of order, expected index 4, got 2");
-    let title = trace.story().0;
+    let title = trace.explanation().0;
     assert!(
         title.contains("snapshot") && !title.contains("again"),
         "{title}"
@@ -81,7 +81,7 @@ fn append_lowering_commit_is_not_a_stale_snapshot() {
     trace.set(1, ("raft.go:250", "AppendEntries"), |it| it.commit = 2);
     trace.answer(rpc, r#""Term":1,"Success":true"#);
     assert_eq!(
-        trace.story().0,
+        trace.explanation().0,
         "the commit index of S1 decreases from 3 to 2"
     );
 }
@@ -93,7 +93,7 @@ fn delayed_snapshot_delivery_is_not_stale() {
     trace.wait(5).apply_snapshot(1, 2);
     trace.set(1, ("raft.go:865", "applier"), |it| it.commit = 2);
     assert_eq!(
-        trace.story().0,
+        trace.explanation().0,
         "the commit index of S1 decreases from 3 to 2"
     );
 }
@@ -101,19 +101,19 @@ fn delayed_snapshot_delivery_is_not_stale() {
 #[test]
 fn rejected_candidate_stored_later_is_not_a_vote() {
     let mut trace = cluster(5);
-    trace.stand(0);
+    trace.campaign(0);
     trace.ask(0, 2, true);
-    trace.stand(1);
+    trace.campaign(1);
     trace.ask(1, 0, false);
     trace.set(0, ("raft.go:177", "setVotedFor"), |it| it.vote = 1);
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 #[test]
 fn reordered_vote_responses_keep_vote_order() {
     let mut trace = cluster(3);
-    trace.stand(0);
-    trace.stand(2);
+    trace.campaign(0);
+    trace.campaign(2);
     let slow = trace.ask_only(0, 1);
     trace.set(1, ("raft.go:187", "RequestVote"), |it| {
         (it.term, it.vote) = (1, 0);
@@ -124,7 +124,7 @@ fn reordered_vote_responses_keep_vote_order() {
         r#""rpc":{slow},"is":"back","reply":{{"Term":1,"VoteGranted":true}}"#
     ));
     let title = "S1 votes twice in term 1: for S0, then for S2";
-    assert_eq!(trace.story().0, title);
+    assert_eq!(trace.explanation().0, title);
     let advice = en(&trace.broken().expect("a rule").advice());
     assert!(advice.starts_with("Grant a vote only if you"), "{advice}");
 }
@@ -135,7 +135,7 @@ fn unrestored_term_takes_precedence_over_vote() {
     let life = trace.servers[1].life;
     trace.line(&format!(r#""saved":1,"life":{life},"term":1,"vote":0"#));
     trace.restart(1, |it| it.term = 0);
-    let (title, line, _) = trace.story();
+    let (title, line, _) = trace.explanation();
     let expected = "S1 persisted its state in term 1 but restarts in term 0";
     assert_eq!((title.as_str(), line.as_str()), (expected, "Make"));
 }
@@ -145,7 +145,7 @@ fn non_leader_is_not_described_as_deposed() {
     let mut trace = applied(0);
     trace.wait(5).append_only(1, 2, 3);
     trace.set(1, ("raft.go:100", "ticker"), |it| it.term = 2);
-    let (_, _, moments) = trace.story();
+    let (_, _, moments) = trace.explanation();
     let expected = [
         "A vote request from S0 sets the term to 1",
         "S1 sends a message as the leader of term 1",
@@ -172,7 +172,7 @@ fn blames_only_follower_that_lost_entry() {
     trace.append(0, 2);
     trace.commit(0, 2);
     trace.restart(1, |_| {});
-    let (_, line, moments) = trace.story();
+    let (_, line, moments) = trace.explanation();
     assert_eq!((&*line, moments.len()), ("raft.go:94 AppendEntries", 2));
     let advice = en(&trace.broken().expect("a rule").advice());
     assert!(advice.starts_with("Truncate the log only"), "{advice}");
@@ -185,7 +185,7 @@ fn term_decrease_blames_term_assignment() {
     trace.wait(5);
     trace.set(1, ("raft.go:643", "AppendEntries"), |it| it.term = 4);
     trace.set(1, ("raft.go:177", "setVote"), |it| it.vote = 2);
-    assert_eq!(trace.story().1, "raft.go:643 AppendEntries");
+    assert_eq!(trace.explanation().1, "raft.go:643 AppendEntries");
 }
 
 #[test]
@@ -199,7 +199,7 @@ fn term_starting_twice_blames_later_append() {
         it.log.extend([1, 2]);
     });
     trace.set(1, ("raft.go:177", "setVote"), |it| it.vote = 2);
-    assert_eq!(trace.story().1, "raft.go:673 AppendEntries");
+    assert_eq!(trace.explanation().1, "raft.go:673 AppendEntries");
 }
 
 #[test]
@@ -208,9 +208,9 @@ fn reports_truncation_even_if_server_leads_later() {
     let rpc = trace.append_only(0, 1, 1);
     trace.set(1, ("raft.go:94", "AppendEntries"), |it| it.log.truncate(1));
     trace.answer(rpc, r#""Term":1,"Success":true"#);
-    trace.wait(5).stand(1);
+    trace.wait(5).campaign(1);
     trace.win(1);
-    assert_eq!(trace.story().1, "raft.go:94 AppendEntries");
+    assert_eq!(trace.explanation().1, "raft.go:94 AppendEntries");
 }
 
 #[test]
@@ -225,7 +225,7 @@ fn repaired_truncation_is_not_blamed_for_commit() {
     trace.answer(rpc, r#""Term":1,"Success":true"#);
     trace.append(0, 1);
     trace.commit(0, 2);
-    assert_eq!(trace.story().1, "raft.go:350 advanceCommit");
+    assert_eq!(trace.explanation().1, "raft.go:350 advanceCommit");
 }
 
 #[test]
@@ -239,7 +239,7 @@ fn reordered_snapshots_blame_snapshot_handler() {
     trace.print("server 1 apply out of order, expected index 3, got 4");
     let moments = [3, 2].map(|index| format!("S1 applies a snapshot that ends at {index}"));
     let (title, handler) = (OLD.replace("S0", "S1"), "InstallSnapshot".to_owned());
-    assert_eq!(trace.story(), (title, handler, moments.into()));
+    assert_eq!(trace.explanation(), (title, handler, moments.into()));
 }
 
 #[test]
@@ -251,15 +251,15 @@ fn accepted_stale_snapshot_does_not_mask_another() {
     trace.apply_snapshot(0, 2);
     trace.apply(0, 4, 100);
     trace.print(TESTER);
-    assert_eq!(trace.story().0, OLD);
+    assert_eq!(trace.explanation().0, OLD);
 }
 
 #[test]
 fn unrecorded_votes_are_listed_in_send_order() {
     let mut trace = cluster(3);
     let granted = r#""Term":1,"VoteGranted":true"#;
-    trace.stand(0);
-    trace.stand(2);
+    trace.campaign(0);
+    trace.campaign(2);
     let slow = trace.ask_only(0, 1);
     trace.set(1, ("raft.go:180", "RequestVote"), |it| it.term = 1);
     trace.line(&format!(r#""rpc":{slow},"is":"answered""#));
@@ -269,19 +269,22 @@ fn unrecorded_votes_are_listed_in_send_order() {
     trace.line(&format!(
         r#""rpc":{slow},"is":"back","reply":{{{granted}}}"#
     ));
-    assert_eq!(trace.story().2, ["S1 votes for S0", "S1 votes for S2"]);
+    assert_eq!(
+        trace.explanation().2,
+        ["S1 votes for S0", "S1 votes for S2"]
+    );
 }
 
 #[test]
 fn leader_voting_for_another_blames_vote() {
     let mut trace = cluster(5);
     trace.set(0, ("raft.go:210", "startElection"), |it| it.term = 1);
-    trace.stand(4);
+    trace.campaign(4);
     (1..=2).for_each(|voter| trace.ask(0, voter, true));
     trace.win(0);
     trace.append(0, 1);
     trace.ask(4, 0, true);
-    let (_, line, moments) = trace.story();
+    let (_, line, moments) = trace.explanation();
     assert_eq!(line, "raft.go:187 RequestVote");
     assert_eq!(moments, ["S0 is leader in term 1", "S0 votes for S4"]);
 }
@@ -299,7 +302,7 @@ fn shared_commit_and_applied_field_blames_commit() {
             trace.apply(0, 1, 100);
         }
     }
-    let (_, line, moments) = trace.story();
+    let (_, line, moments) = trace.explanation();
     assert_eq!(line, "raft.go:590 AppendEntries");
     assert_eq!(
         moments[1],

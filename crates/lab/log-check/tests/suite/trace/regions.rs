@@ -15,21 +15,21 @@ fn election_quorum_uses_known_members() {
     let with_members = |members: &[usize]| {
         let mut trace = region(5);
         trace.members = Some(members.to_vec());
-        trace.stand(1);
+        trace.campaign(1);
         trace.ask(1, 2, true);
         trace.win(1);
         trace.append(1, 2);
         trace.wait(10);
         trace
     };
-    with_members(&[1, 2, 3]).accuses_nobody();
-    let (title, ..) = with_members(&[1, 2, 3, 4, 5]).story();
+    with_members(&[1, 2, 3]).assert_no_violation();
+    let (title, ..) = with_members(&[1, 2, 3, 4, 5]).explanation();
     assert_eq!(
         title,
         "S1 becomes leader in term 1 with at most 2 of 5 votes"
     );
     // The trace omits the votes of a store's fifth peer.
-    with_members(&[1, 2, 3, 4, 69]).accuses_nobody();
+    with_members(&[1, 2, 3, 4, 69]).assert_no_violation();
 }
 
 #[test]
@@ -45,8 +45,8 @@ fn commit_quorum_excludes_removed_members() {
         trace.wait(10);
         trace
     };
-    commit_with(vec![1, 2, 3]).accuses_nobody();
-    let (title, ..) = commit_with(vec![1, 2, 3, 4, 5]).story();
+    commit_with(vec![1, 2, 3]).assert_no_violation();
+    let (title, ..) = commit_with(vec![1, 2, 3, 4, 5]).explanation();
     assert_eq!(title, "S1 commits entry 2, which only 2 of 5 servers have");
 }
 
@@ -152,10 +152,10 @@ fn detects_reapply_after_restart() {
         trace.wait(1).line(line);
     }
     let title = "S1 has applied up to entry 7, restarts, and applies some of them again";
-    assert_eq!(trace.story().0, title);
+    assert_eq!(trace.explanation().0, title);
     let mut broken = trace.broken().expect("a broken rule");
     let source = "func newRaft(c *Config) *Raft {\n}\n".to_owned();
-    broken.name_code(&[("raft.go".to_owned(), source)]);
+    broken.resolve_locations(&[("raft.go".to_owned(), source)]);
     assert_eq!(broken.line().map(|code| &*code.function), Some("newRaft"));
 }
 
@@ -167,7 +167,7 @@ fn commit_decrease_during_apply_is_not_early_apply() {
     trace.line(&wrote("\"index\":2,\"commit\":1,\"rows\":0"));
     trace.commit(1, 1);
     assert_eq!(
-        trace.story().0,
+        trace.explanation().0,
         "the commit index of S1 decreases from 2 to 1"
     );
 }
@@ -179,13 +179,13 @@ fn detects_uninitialized_peer_becoming_leader() {
         trace.servers[2].life = 9;
         trace.line(&format!("\"start\":2,\"life\":9,\"of\":{members}"));
         trace.members = Some(vec![2]);
-        trace.stand(2);
+        trace.campaign(2);
         trace.win(2);
         trace
     };
-    wins(1).accuses_nobody();
+    wins(1).assert_no_violation();
     let title = "S2 is an uninitialized peer but becomes leader in term 1";
-    assert_eq!(wins(0).story().0, title);
+    assert_eq!(wins(0).explanation().0, title);
 }
 
 #[test]
@@ -195,7 +195,7 @@ fn reports_candidate_blocked_by_removed_peer() {
         trace.elect(1, &[2]);
         trace.replicate(1, &[2]);
         trace.line(&keys(0, 1, (1, 2), "", "").replace("false", "true"));
-        (0..9).for_each(|_| trace.wait(500).stand(2));
+        (0..9).for_each(|_| trace.wait(500).campaign(2));
         trace.line("\"unserved\":1,\"since\":3000000,\"times\":4,\"error\":\"\"");
         standstill(&trace).expect("nobody leads")
     };
@@ -378,7 +378,7 @@ fn lone_or_untracked_leader_is_not_a_stall() {
     assert!(after(|_| {}).is_some_and(|said| said.starts_with("No leader is elected")));
     let alone = after(|trace| {
         trace.members = Some(vec![2]);
-        trace.stand(2);
+        trace.campaign(2);
         trace.win(2);
     });
     let fifth = after(|trace| trace.line(r#""id":67,"life":9,"term":2,"leads":true"#));
@@ -468,7 +468,7 @@ fn allows_members_tracked_outside_progress() {
         trace.line(&peers(1, "[1,2,3]"));
         for members in [first, later, later] {
             trace.members = Some(members.to_vec());
-            trace.wait(3_000).stand(1);
+            trace.wait(3_000).campaign(1);
         }
         trace.broken().is_some()
     };
@@ -510,7 +510,7 @@ fn stall_with_retries_lists_lagging_followers() {
 #[test]
 fn unpersisted_vote_blames_save_ready_state() {
     let mut trace = region(3);
-    trace.stand(1);
+    trace.campaign(1);
     let rpc = trace.ask_only(1, 2);
     trace.line(&format!("\"rpc\":{rpc},\"is\":\"there\""));
     trace.set(2, ("raft.go:9", "Step"), |it| (it.term, it.vote) = (1, 1));
@@ -521,7 +521,7 @@ fn unpersisted_vote_blames_save_ready_state() {
     ));
     let mut broken = trace.broken().expect("a broken rule");
     let source = "\nfunc (ps *PeerStorage) SaveReadyState() {\n}".to_owned();
-    broken.name_code(&[("peer_storage.go".to_owned(), source)]);
+    broken.resolve_locations(&[("peer_storage.go".to_owned(), source)]);
     assert_eq!(broken.line().map(|code| code.line), Some(2));
     assert!(en(&broken.advice()).contains("`Ready`"));
 }
@@ -531,7 +531,7 @@ fn detects_stale_last_index_after_snapshot() {
     let mut trace = region(3);
     trace.line(&wrote("\"index\":9,\"last\":6,\"rows\":0"));
     let title = "after a snapshot, S1 has applied entry 9, but its persisted log ends at 6";
-    assert_eq!(trace.story().0, title);
+    assert_eq!(trace.explanation().0, title);
     let broken = trace.broken().expect("a broken rule");
     assert_eq!(
         broken.line().map(|code| &*code.function),

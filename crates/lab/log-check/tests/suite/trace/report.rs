@@ -12,7 +12,7 @@ use crate::support::{en, report};
 fn trace_report_has_moments_and_source_lines() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
-    trace.accuses_nobody();
+    trace.assert_no_violation();
     let sound = report(&trace.lines().join("\n"));
     assert_eq!((sound.verdict, sound.proof), (Verdict::Sound, None));
     let headline = en(&sound.headline);

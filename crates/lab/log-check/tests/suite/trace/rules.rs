@@ -1,16 +1,16 @@
 //! Violations in small clusters. Tests the description, the blamed line and the list of events.
 
-use log_check::trace::{Code, Judge};
+use log_check::trace::{Code, TraceChecker};
 use types::verdict::Invariant;
 
-use super::support::{Trace, cluster, is_story};
+use super::support::{Trace, assert_explanation, cluster};
 use crate::support::{en, zh};
 
 /// Returns a five-server trace in which a heartbeat from leader S0 clears the vote of S3.
 fn cleared_vote() -> Trace {
     let mut trace = cluster(5);
     trace.elect(0, &[1, 3]);
-    trace.stand(4);
+    trace.campaign(4);
     trace.servers[4].term = 1;
     let rpc = trace.append_only(0, 3, 0);
     trace.set(3, ("raft.go:241", "AppendEntries"), |server| {
@@ -23,10 +23,10 @@ fn cleared_vote() -> Trace {
 #[test]
 fn cleared_vote_is_reported_after_second_vote() {
     let mut trace = cleared_vote();
-    trace.accuses_nobody();
+    trace.assert_no_violation();
     trace.wait(10).ask(4, 3, true);
     trace.wait(10);
-    is_story(
+    assert_explanation(
         &trace,
         "S3 votes twice in term 1: for S0, then for S4",
         "raft.go:241 AppendEntries",
@@ -50,8 +50,8 @@ fn cleared_vote_is_reported_after_second_vote() {
 fn blames_vote_cleared_under_granting_lock() {
     let vote_after_answer = |via: &str| {
         let mut trace = cluster(5);
-        trace.stand(0);
-        trace.stand(4);
+        trace.campaign(0);
+        trace.campaign(4);
         let rpc = trace.ask_only(0, 3);
         trace.servers[3].term = 1;
         let life = trace.servers[3].life;
@@ -64,7 +64,7 @@ fn blames_vote_cleared_under_granting_lock() {
         trace.wait(10).ask(4, 3, true);
         trace
     };
-    is_story(
+    assert_explanation(
         &vote_after_answer("\"vote\":\"raft.go:188\""),
         "S3 votes twice in term 1: for S0, then for S4",
         "raft.go:148 ",
@@ -75,7 +75,7 @@ fn blames_vote_cleared_under_granting_lock() {
         ],
     );
     // Here the vote may have been cleared for the new term, and the new vote never recorded.
-    let unclear = vote_after_answer("").story();
+    let unclear = vote_after_answer("").explanation();
     assert_eq!(unclear.1, "raft.go:187 RequestVote");
 }
 
@@ -83,14 +83,14 @@ fn blames_vote_cleared_under_granting_lock() {
 fn missing_step_down_blames_term_change() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
-    trace.stand(1);
+    trace.campaign(1);
     let rpc = trace.ask_only(1, 0);
     trace.set(0, ("raft.go:180", "RequestVote"), |server| server.term = 2);
     trace.answer(rpc, "\"Term\":2,\"VoteGranted\":false");
-    trace.accuses_nobody();
+    trace.assert_no_violation();
     trace.append_only(0, 2, 0);
     trace.wait(10);
-    is_story(
+    assert_explanation(
         &trace,
         "S0, the leader in term 1, moves to term 2 without stepping down",
         "raft.go:180 RequestVote",
@@ -104,18 +104,18 @@ fn missing_step_down_blames_term_change() {
 #[test]
 fn detects_leader_elected_with_stale_votes() {
     let mut trace = cluster(5);
-    trace.stand(0);
+    trace.campaign(0);
     trace.ask(0, 1, true);
     let late = trace.ask_only(0, 2);
     trace.set(2, ("raft.go:187", "RequestVote"), |server| {
         (server.term, server.vote) = (1, 0);
     });
-    trace.stand(0);
+    trace.campaign(0);
     trace.ask(0, 1, true);
     trace.answer(late, "\"Term\":1,\"VoteGranted\":true");
     trace.win(0);
     trace.append(0, 1);
-    is_story(
+    assert_explanation(
         &trace,
         "S0 becomes leader in term 2 with at most 2 of 5 votes",
         "raft.go:219 startElection",
@@ -131,9 +131,9 @@ fn detects_vote_for_outdated_log() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1]);
-    trace.stand(2);
+    trace.campaign(2);
     trace.ask(2, 1, true);
-    is_story(
+    assert_explanation(
         &trace,
         "S1 votes for a candidate with an outdated log: it ends at term 0, index 0, but the \
          voter's ends at term 1, index 1",
@@ -155,7 +155,7 @@ fn detects_stale_append_truncating_committed_entries() {
     trace.answer(late, "\"Term\":1,\"Success\":true");
     trace.wait(10);
     trace.append_only(0, 1, 2);
-    is_story(
+    assert_explanation(
         &trace,
         "S2 loses entry 1, which it had committed",
         "raft.go:261 AppendEntries",
@@ -178,7 +178,7 @@ fn detects_commit_of_old_term_entry() {
     // Another goroutine appends immediately.
     trace.command(1);
     trace.wait(10).append(1, 2);
-    let (title, line, _) = trace.story();
+    let (title, line, _) = trace.explanation();
     assert_eq!(
         title,
         "S1, the leader in term 2, commits up to entry 1, which is from term 1"
@@ -200,7 +200,7 @@ fn commit_without_quorum_blames_lost_entry() {
     trace.answer(late, "\"Term\":1,\"Success\":true");
     trace.commit(0, 2);
     trace.wait(10);
-    is_story(
+    assert_explanation(
         &trace,
         "S0 commits entry 2, which only 1 of 3 servers have",
         "raft.go:261 AppendEntries",
@@ -229,7 +229,7 @@ fn detects_commit_based_on_stale_response() {
     trace.answer(late, "\"Term\":1,\"Success\":true");
     trace.commit(0, 3);
     trace.wait(10);
-    is_story(
+    assert_explanation(
         &trace,
         "S0 receives a reply from term 1 and commits entry 3, which only 1 of 5 servers have",
         "raft.go:350 advanceCommit",
@@ -245,7 +245,7 @@ fn detects_state_lost_in_restart() {
     let mut trace = cluster(3);
     trace.elect(0, &[1, 2]);
     trace.restart(1, |server| server.vote = -1);
-    is_story(
+    assert_explanation(
         &trace,
         "S1 voted for S0 in term 1 but loses the vote on restart",
         "raft.go:187 RequestVote",
@@ -260,7 +260,7 @@ fn detects_state_lost_in_restart() {
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
     trace.restart(1, |server| server.log.clear());
-    let (title, line, _) = trace.story();
+    let (title, line, _) = trace.explanation();
     assert_eq!(
         title,
         "S1 accepted entry 1 from term 1 but loses it on restart"
@@ -271,7 +271,7 @@ fn detects_state_lost_in_restart() {
     trace.elect(0, &[1]);
     trace.append(0, 2);
     trace.restart(2, |server| (server.term, server.vote) = (0, -1));
-    let (title, ..) = trace.story();
+    let (title, ..) = trace.explanation();
     assert_eq!(title, "S2 loses its term on restart: it goes from 1 to 0");
 }
 
@@ -286,16 +286,16 @@ fn detects_response_before_persist() {
         ));
     };
     let mut trace = cluster(3);
-    trace.stand(0);
+    trace.campaign(0);
     trace.servers[1].term = 1;
     saved(&mut trace, 1, -1, 0);
     trace.ask(0, 1, true);
     // An implementation that only votes in new terms does not need to persist the vote.
-    trace.accuses_nobody();
+    trace.assert_no_violation();
     trace.set(2, ("raft.go:180", "RequestVote"), |server| server.term = 1);
     trace.ask(0, 2, true);
     trace.wait(10);
-    is_story(
+    assert_explanation(
         &trace,
         "S1 votes for S0 in term 1 and replies without persisting the vote",
         "raft.go:187 RequestVote",
@@ -310,7 +310,7 @@ fn detects_response_before_persist() {
     saved(&mut trace, 1, 0, 0);
     trace.command(0);
     trace.append(0, 1);
-    let (title, line, _) = trace.story();
+    let (title, line, _) = trace.explanation();
     assert_eq!(
         title,
         "S1 accepts entry 1 from term 1 and replies without persisting it"
@@ -328,7 +328,7 @@ fn detects_response_before_persist() {
     });
     saved(&mut trace, 1, 0, 1);
     trace.answer(rpc, "\"Term\":1,\"Success\":true");
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 #[test]
@@ -345,7 +345,7 @@ fn detects_stale_snapshot_install() {
         server.log.truncate(2);
     });
     trace.answer(rpc, "\"Term\":1");
-    let (title, line, _) = trace.story();
+    let (title, line, _) = trace.explanation();
     assert_eq!(
         title,
         "S1 rolls back to a snapshot that ends at 2 after reaching entry 4"
@@ -367,16 +367,16 @@ fn detects_duplicate_skipped_and_divergent_applies() {
     let mut twice = applied();
     twice.apply(0, 2, 101);
     assert_eq!(
-        twice.story().0,
+        twice.explanation().0,
         "S0 applies entry 2 again after applying up to 2"
     );
     let mut gap = applied();
     gap.apply(1, 2, 101);
-    assert_eq!(gap.story().0, "S1 applies entry 2 but skips entry 1");
+    assert_eq!(gap.explanation().0, "S1 applies entry 2 but skips entry 1");
     let mut differ = applied();
     differ.apply(1, 1, 7);
     assert_eq!(
-        differ.story().0,
+        differ.explanation().0,
         "S0 and S1 apply different commands at index 1"
     );
 }
@@ -399,9 +399,9 @@ fn late_snapshot_delivery_blames_install() {
     trace.answer(rpc, "\"Term\":1");
     trace.apply(1, 3, 102);
     trace.apply_snapshot(1, 2);
-    trace.accuses_nobody();
+    trace.assert_no_violation();
     trace.print("server 1 apply out of order, expected index 1, got 3");
-    let (title, line, _) = trace.story();
+    let (title, line, _) = trace.explanation();
     assert_eq!(
         title,
         "S1 applies entry 3 before the snapshot that ends at 2"
@@ -410,7 +410,7 @@ fn late_snapshot_delivery_blames_install() {
 }
 
 /// Emits a state of leader S0 in which source line `line` sets the applied index.
-fn tell_applied(trace: &mut Trace, applied: u64, line: &str) {
+fn emit_applied(trace: &mut Trace, applied: u64, line: &str) {
     let life = trace.servers[0].life;
     trace.line(&format!(
         "\"id\":0,\"life\":{life},\"term\":1,\"vote\":0,\"leads\":true,\"commit\":2,\
@@ -424,12 +424,12 @@ fn blames_applied_decrease_with_entry_in_flight() {
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
-    tell_applied(&mut trace, 1, "raft.go:911");
-    tell_applied(&mut trace, 0, "raft.go:301");
+    emit_applied(&mut trace, 1, "raft.go:911");
+    emit_applied(&mut trace, 0, "raft.go:301");
     trace.apply(0, 1, 100);
-    tell_applied(&mut trace, 1, "raft.go:911");
+    emit_applied(&mut trace, 1, "raft.go:911");
     trace.wait(5).apply(0, 1, 100);
-    let (title, line, _) = trace.story();
+    let (title, line, _) = trace.explanation();
     assert_eq!(title, "S0 applies entry 1 again after applying up to 1");
     assert_eq!(line, "raft.go:301 ");
 }
@@ -441,14 +441,14 @@ fn blames_applied_decrease_undone_under_one_lock() {
         trace.elect(0, &[1, 2]);
         trace.replicate(0, &[1, 2]);
         trace.replicate(0, &[1, 2]);
-        tell_applied(&mut trace, 1, "raft.go:580");
+        emit_applied(&mut trace, 1, "raft.go:580");
         trace.apply(0, 1, 100);
         if is_sent_locked {
             trace.wait(5).apply(0, 1, 100);
         }
-        tell_applied(&mut trace, 2, "raft.go:580\",\"back\":\"raft.go:574");
+        emit_applied(&mut trace, 2, "raft.go:580\",\"back\":\"raft.go:574");
         trace.apply(0, 1, 100);
-        let (_, line, moments) = trace.story();
+        let (_, line, moments) = trace.explanation();
         assert_eq!(line.trim(), "raft.go:574", "{moments:?}");
     }
 }
@@ -462,14 +462,14 @@ fn apply_under_lock_is_attributed_by_next_state() {
         trace.replicate(0, &[1, 2]);
         if is_first_locked {
             trace.apply(0, 1, 100);
-            tell_applied(&mut trace, 1, "raft.go:355");
+            emit_applied(&mut trace, 1, "raft.go:355");
         } else {
-            tell_applied(&mut trace, 1, "raft.go:355");
+            emit_applied(&mut trace, 1, "raft.go:355");
             trace.apply(0, 1, 100);
         }
         trace.wait(5).apply(0, 1, 100);
-        tell_applied(&mut trace, 2, "raft.go:855");
-        let (title, line, _) = trace.story();
+        emit_applied(&mut trace, 2, "raft.go:855");
+        let (title, line, _) = trace.explanation();
         assert_eq!(title, "S0 applies entry 1 again after applying up to 1");
         assert_eq!(line.trim(), "raft.go:855", "{is_first_locked}");
     }
@@ -486,10 +486,10 @@ fn entry_after_snapshot_needs_tester_confirmation() {
     trace.apply_snapshot(0, 3);
     trace.apply(0, 2, 101);
     // In the 2021 labs, a service may reject a snapshot.
-    trace.accuses_nobody();
+    trace.assert_no_violation();
     trace.print("apply error: server 0 apply out of order, expected index 4, got 2");
     assert_eq!(
-        trace.story().0,
+        trace.explanation().0,
         "S0 applies entry 2 after a snapshot that ends at 3"
     );
 }
@@ -511,7 +511,7 @@ fn entry_before_snapshot_blames_install() {
     trace.answer(rpc, "\"Term\":1");
     trace.append(0, 2);
     trace.apply(2, 4, 103);
-    is_story(
+    assert_explanation(
         &trace,
         "S2 applies entry 4 before the snapshot that ends at 3",
         "raft.go:520 InstallSnapshot",
@@ -529,9 +529,9 @@ fn detects_append_from_deposed_leader() {
     trace.replicate(0, &[1, 2]);
     trace.elect(1, &[0, 2]);
     trace.append_only(0, 2, 0);
-    trace.accuses_nobody();
+    trace.assert_no_violation();
     trace.wait(10).replicate(1, &[0, 2]);
-    let (title, _, moments) = trace.story();
+    let (title, _, moments) = trace.explanation();
     assert_eq!(
         title,
         "S0 sends a leader's message in term 2 but is not the leader of that term"
@@ -546,7 +546,7 @@ fn detects_entries_modified_before_send() {
     trace.replicate(0, &[1, 2]);
     let args = "\"Term\":1,\"PrevLogIndex\":0,\"Entries\":[[1,1],[1,2]]";
     trace.send((0, 2), "AppendEntries", args);
-    let (title, _, moments) = trace.story();
+    let (title, _, moments) = trace.explanation();
     assert_eq!(
         title,
         "S0 sends an entry from term 2 as the leader of term 1"
@@ -561,7 +561,7 @@ fn resolves_function_names_from_sources() {
     trace.wait(10).ask(4, 3, true);
     let mut broken = trace.broken().expect("a broken rule");
     let source = "func (rf *Raft) reset() {\n".to_owned() + &"\n".repeat(300);
-    broken.name_code(&[("raft.go".to_owned(), source)]);
+    broken.resolve_locations(&[("raft.go".to_owned(), source)]);
     let line = broken.line().expect("a line");
     assert_eq!((line.line, line.function.as_str()), (241, "reset"));
     assert_eq!(line.callers, Vec::<String>::new());
@@ -573,7 +573,7 @@ fn malformed_lines_do_not_panic() {
     let mut trace = cleared_vote();
     trace.wait(10).ask(4, 3, true);
     let huge = "18446744073709551615";
-    let mut judge = Judge::new();
+    let mut judge = TraceChecker::new();
     for line in trace.lines() {
         for cut in [line.len() / 3, line.len() / 2, line.len() - 1] {
             judge.read(&line.as_bytes()[..cut]);
@@ -604,7 +604,7 @@ fn decreasing_log_terms_need_confirmation() {
             server.log = vec![1, 2, 1, 1];
         });
         trace.answer(rpc, "\"Term\":2,\"Success\":true");
-        trace.stand(candidate);
+        trace.campaign(candidate);
         trace.ask(candidate, 0, false);
         trace.wait(10);
         trace.set(2, ("raft.go:350", "AppendEntries"), |server| {
@@ -613,9 +613,9 @@ fn decreasing_log_terms_need_confirmation() {
         trace.wait(10);
         trace
     };
-    rest(1).accuses_nobody();
+    rest(1).assert_no_violation();
     assert_eq!(
-        rest(2).story().0,
+        rest(2).explanation().0,
         "the entries of term 1 start at index 1 on S0 but at 3 on S2"
     );
 }
@@ -623,8 +623,8 @@ fn decreasing_log_terms_need_confirmation() {
 #[test]
 fn leader_in_vote_field_is_not_a_vote() {
     let mut trace = cluster(5);
-    trace.stand(0);
-    trace.stand(4);
+    trace.campaign(0);
+    trace.campaign(4);
     trace.ask(0, 3, true);
     let late = trace.ask_only(4, 3);
     trace.ask(4, 1, true);
@@ -636,7 +636,7 @@ fn leader_in_vote_field_is_not_a_vote() {
     });
     trace.answer(rpc, "\"Term\":1,\"Success\":true");
     trace.answer(late, "\"Term\":1,\"VoteGranted\":true");
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 /// Returns a trace in which S0, as leader of term 2, receives a response from term 1.
@@ -653,13 +653,13 @@ fn outdated_answer() -> Trace {
 #[test]
 fn stale_response_blames_match_index_update() {
     let mut trace = outdated_answer();
-    trace.accuses_nobody();
+    trace.assert_no_violation();
     let life = trace.servers[0].life;
     trace.line(&format!(
         "\"counted\":1,\"of\":1,\"by\":0,\"life\":{life},\"term\":2,\"match\":1,\
         \"at\":\"raft.go:320\",\"in\":\"sendEntries\""
     ));
-    is_story(
+    assert_explanation(
         &trace,
         "S0, the leader in term 2, counts a reply from S1 to a request from term 1",
         "raft.go:320 sendEntries",
@@ -675,9 +675,9 @@ fn detects_timer_reset_on_rejection_in_same_term() {
     let refuse = |is_newer: bool| {
         let mut trace = cluster(3);
         trace.elect(0, &[1, 2]);
-        trace.stand(1);
+        trace.campaign(1);
         if !is_newer {
-            trace.stand(2);
+            trace.campaign(2);
         }
         let rpc = trace.ask_only(1, 2);
         let life = trace.servers[2].life;
@@ -687,20 +687,20 @@ fn detects_timer_reset_on_rejection_in_same_term() {
         trace.answer(rpc, "\"Term\":2,\"VoteGranted\":false");
         trace
     };
-    is_story(
+    assert_explanation(
         &refuse(false),
         "S2 refuses to vote for S1 in term 2 but resets its election timer",
         "raft.go:142 RequestVote",
         &["S2 resets its election timer", "S2 refuses to vote for S1"],
     );
-    refuse(true).accuses_nobody();
+    refuse(true).assert_no_violation();
 }
 
 #[test]
 fn clear_and_revote_under_one_lock_blames_clear() {
     let mut trace = cluster(3);
-    trace.stand(0);
-    trace.stand(1);
+    trace.campaign(0);
+    trace.campaign(1);
     trace.ask(0, 2, true);
     let rpc = trace.ask_only(1, 2);
     let life = trace.servers[2].life;
@@ -709,7 +709,7 @@ fn clear_and_revote_under_one_lock_blames_clear() {
          \"by\":{{\"vote\":\"raft.go:187\",\"clear\":\"raft.go:180\"}}"
     ));
     trace.answer(rpc, "\"Term\":1,\"VoteGranted\":true");
-    let (title, line, _) = trace.story();
+    let (title, line, _) = trace.explanation();
     assert_eq!(title, "S2 votes twice in term 1: for S0, then for S1");
     assert_eq!(line, "raft.go:180 RequestVote");
 }
@@ -725,5 +725,5 @@ fn detects_entry_before_snapshot_after_restart() {
     trace.apply(1, 3, 102);
     trace.print("server 1 apply out of order, expected index 1, got 3");
     let title = "S1 applies entry 3 before the snapshot that ends at 2";
-    assert_eq!(trace.story().0, title);
+    assert_eq!(trace.explanation().0, title);
 }

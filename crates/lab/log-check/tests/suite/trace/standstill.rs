@@ -6,7 +6,7 @@ use crate::support::en;
 const NOBODY_ASKS: &str = "No server that can reach a majority starts an election.";
 
 fn still(trace: &Trace) -> (String, String) {
-    trace.accuses_nobody();
+    trace.assert_no_violation();
     let still = trace.outcome().standstill.expect("something stands still");
     (en(&still.title()), en(&still.detail()))
 }
@@ -18,7 +18,7 @@ fn reports_voters_that_never_campaign() {
     trace.replicate(0, &[1]);
     trace.wait(100).kill(0);
     for _ in 0..12 {
-        trace.wait(300).stand(2);
+        trace.wait(300).campaign(2);
         trace.ask(2, 1, false);
     }
     let (title, detail) = still(&trace);
@@ -44,10 +44,10 @@ fn ignores_partitioned_candidate() {
     trace.wait(100).kill(0);
     cut(&mut trace, 4);
     for round in 0..24 {
-        trace.wait(150).stand(4);
+        trace.wait(150).campaign(4);
         trace.ask_only(4, 1);
         if round % 2 == 0 {
-            trace.stand(2);
+            trace.campaign(2);
             trace.ask(2, 1, false);
         }
     }
@@ -84,7 +84,7 @@ fn rejected_append_blames_request_builder() {
     let source = "func (rf *Raft) AppendEntries(args *AppendArgs, reply *Reply) {\n}\n\
         func (rf *Raft) replicate() {\n\targs := AppendArgs{}\n}\n";
     let mut still = refused_leader().outcome().standstill.expect("a standstill");
-    still.name_code(&[("raft.go".to_owned(), source.to_owned())]);
+    still.resolve_locations(&[("raft.go".to_owned(), source.to_owned())]);
     let line = still.line().map(|code| (code.line, code.function.as_str()));
     assert_eq!(line, Some((4, "replicate")));
 }
@@ -109,7 +109,7 @@ fn healthy_run_has_no_stall() {
             trace.apply(id, index, 100 + index as u64);
         }
     }
-    trace.accuses_nobody();
+    trace.assert_no_violation();
     assert_eq!(trace.outcome().standstill, None);
 }
 
@@ -142,7 +142,7 @@ fn reports_group_without_elections() {
 fn reports_winner_that_never_leads() {
     let mut trace = cluster(3);
     for _ in 0..8 {
-        trace.wait(300).stand(2);
+        trace.wait(300).campaign(2);
         trace.ask(2, 1, true);
     }
     assert_eq!(
@@ -154,10 +154,10 @@ fn reports_winner_that_never_leads() {
 #[test]
 fn late_votes_do_not_win_election() {
     let mut trace = cluster(3);
-    trace.stand(2);
+    trace.campaign(2);
     for term in 1..8 {
         let late = trace.ask_only(2, 1);
-        trace.wait(300).stand(2);
+        trace.wait(300).campaign(2);
         trace.ask_only(2, 0);
         trace.answer(late, &format!(r#""Term":{term},"VoteGranted":true"#));
     }
@@ -171,7 +171,7 @@ fn isolated_candidate_counts_as_no_candidate() {
         trace.line(&format!(r#""link":[0,{other}],"up":false"#));
     }
     for _ in 0..8 {
-        trace.wait(300).stand(0);
+        trace.wait(300).campaign(0);
         trace.ask_only(0, 1);
     }
     assert_eq!(still(&trace).1, NOBODY_ASKS);

@@ -1,7 +1,7 @@
 //! A builder for traces of small clusters in raftkit's format.
 
 use crate::support::en;
-use log_check::trace::{BrokenRule, Judge, Outcome};
+use log_check::trace::{BrokenRule, Outcome, TraceChecker};
 
 /// The state of a server. `log` holds the term of each entry.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -63,7 +63,7 @@ impl Trace {
         self.servers[id].life = self.lives;
         let (life, size) = (self.lives, self.servers.len());
         self.line(&format!("\"start\":{id},\"life\":{life},\"of\":{size}"));
-        self.tell(id, "raft.go:900", "Make", "");
+        self.emit_state(id, "raft.go:900", "Make", "");
     }
 
     pub(crate) fn kill(&mut self, id: usize) {
@@ -105,11 +105,11 @@ impl Trace {
             .map(|(name, _)| format!("\"{name}\":\"{line}\""))
             .collect();
         if old != *new {
-            self.tell(id, line, function, &by.join(","));
+            self.emit_state(id, line, function, &by.join(","));
         }
     }
 
-    fn tell(&mut self, id: usize, at: &str, function: &str, by: &str) {
+    fn emit_state(&mut self, id: usize, at: &str, function: &str, by: &str) {
         let server = &self.servers[id];
         let mut log: Vec<String> = Vec::new();
         for (nth, term) in server.log.iter().enumerate().skip(server.snapshot) {
@@ -187,7 +187,7 @@ impl Trace {
     }
 
     /// Starts an election.
-    pub(crate) fn stand(&mut self, id: usize) {
+    pub(crate) fn campaign(&mut self, id: usize) {
         self.set(id, ("raft.go:210", "startElection"), |server| {
             server.term += 1;
             server.vote = i64::try_from(id).expect("a small number");
@@ -197,7 +197,7 @@ impl Trace {
 
     /// Elects `leader` with the votes of `voters`, then sends them heartbeats.
     pub(crate) fn elect(&mut self, leader: usize, voters: &[usize]) {
-        self.stand(leader);
+        self.campaign(leader);
         for voter in voters {
             self.ask(leader, *voter, true);
         }
@@ -302,7 +302,7 @@ impl Trace {
     }
 
     pub(crate) fn outcome(&self) -> Outcome {
-        judge(&self.lines)
+        check_trace(&self.lines)
     }
 
     pub(crate) fn broken(&self) -> Option<BrokenRule> {
@@ -310,14 +310,14 @@ impl Trace {
     }
 
     /// Asserts that no violation is reported.
-    pub(crate) fn accuses_nobody(&self) {
+    pub(crate) fn assert_no_violation(&self) {
         let broken = self.broken();
         let title = broken.as_ref().map(|broken| en(&broken.title()));
         assert_eq!(title, None, "{broken:#?}\n{}", self.lines.join("\n"));
     }
 
     /// Returns the violation's title, blamed line and events.
-    pub(crate) fn story(&self) -> (String, String, Vec<String>) {
+    pub(crate) fn explanation(&self) -> (String, String, Vec<String>) {
         let broken = self.broken();
         let broken = broken.unwrap_or_else(|| panic!("no rule:\n{}", self.lines.join("\n")));
         let line = broken.line().map(|code| match code.line {
@@ -340,14 +340,14 @@ impl Trace {
 }
 
 /// Asserts a violation with the given title, blamed line and events.
-pub(crate) fn is_story(trace: &Trace, title: &str, line: &str, moments: &[&str]) {
-    let story = trace.story();
+pub(crate) fn assert_explanation(trace: &Trace, title: &str, line: &str, moments: &[&str]) {
+    let story = trace.explanation();
     let moments = moments.iter().map(ToString::to_string).collect();
     assert_eq!(story, (title.to_owned(), line.to_owned(), moments));
 }
 
-pub(crate) fn judge(lines: &[String]) -> Outcome {
-    let mut judge = Judge::new();
+pub(crate) fn check_trace(lines: &[String]) -> Outcome {
+    let mut judge = TraceChecker::new();
     for line in lines {
         judge.read(line.as_bytes());
     }

@@ -36,7 +36,7 @@ fn leader_lists_voters_and_flags_newer_log() {
     let mut trace = cluster(5);
     trace.elect(4, &[0, 1]);
     trace.command(4);
-    trace.wait(300).stand(2);
+    trace.wait(300).campaign(2);
     trace.wait(300).elect(2, &[0, 4]);
     let said = why(&trace, 2, Topic::Role);
     assert_eq!(said[0], "S2 is leader because S0 and S4 voted for it.");
@@ -50,9 +50,9 @@ fn leader_lists_voters_and_flags_newer_log() {
 #[test]
 fn leader_without_quorum_shows_stale_vote() {
     let mut trace = cluster(3);
-    trace.stand(0);
+    trace.campaign(0);
     let old = trace.ask_only(0, 1);
-    trace.wait(300).stand(0);
+    trace.wait(300).campaign(0);
     trace.ask(0, 2, false);
     trace.answer(old, "\"Term\":1,\"VoteGranted\":true");
     trace.win(0);
@@ -69,7 +69,7 @@ fn leader_without_quorum_shows_stale_vote() {
 #[test]
 fn unrecognized_vote_response_is_unknown() {
     let mut trace = cluster(3);
-    trace.stand(0);
+    trace.campaign(0);
     let rpc = trace.ask_only(0, 1);
     trace.answer(rpc, "\"Term\":1,\"Status\":7");
     trace.win(0);
@@ -83,10 +83,10 @@ fn unrecognized_vote_response_is_unknown() {
 #[test]
 fn candidate_lists_outcome_of_each_request() {
     let mut trace = cluster(5);
-    trace.stand(1);
+    trace.campaign(1);
     trace.ask(1, 2, true);
     trace.line(r#""link":[0,4],"up":false,"at":"test_test.go:62""#);
-    trace.stand(0);
+    trace.campaign(0);
     trace.ask(0, 2, false);
     trace.ask(0, 3, false);
     trace.line(r#""rpc":99,"from":0,"to":4,"call":"RequestVote","args":{"Term":1}"#);
@@ -106,7 +106,7 @@ fn candidate_lists_outcome_of_each_request() {
 #[test]
 fn in_flight_vote_is_inferred_from_voter_state() {
     let mut trace = cluster(3);
-    trace.stand(0);
+    trace.campaign(0);
     trace.ask(0, 1, true);
     let back = trace
         .lines()
@@ -126,8 +126,8 @@ fn in_flight_vote_is_inferred_from_voter_state() {
 #[test]
 fn second_vote_cites_first_vote() {
     let mut trace = cluster(3);
-    trace.stand(0);
-    trace.stand(1);
+    trace.campaign(0);
+    trace.campaign(1);
     trace.ask(0, 2, true);
     trace.ask(1, 2, true);
     let said = why(&trace, 2, Topic::Vote);

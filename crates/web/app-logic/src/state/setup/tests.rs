@@ -33,7 +33,7 @@ fn generated_url_opens_saved_cluster() {
             stores: 4,
             ..page.settings
         };
-        let address = page.address(&next, settings);
+        let address = page.url(&next, settings);
         let opened = parse(&address.replace('+', " ")[1..]);
         assert_eq!(opened.cluster, next, "{address}");
         assert_eq!(opened.options.parts, page.options.parts);
@@ -82,13 +82,13 @@ fn generated_url_omits_invalid_parameters() {
     let faulty = "cluster=lesson&stores=99&stroes=1&lang=tlh&theme=dark&hooks=yes&embed=1&x=&y";
     let setup = parse(faulty);
     assert!(!setup.errors.is_empty());
-    let plain = setup.address(&setup.named, usual());
+    let plain = setup.url(&setup.named, usual());
     assert_eq!(plain, "?cluster=lesson&embed=1&theme=dark");
     let again = parse(&plain[1..]);
     assert_eq!((again.errors.len(), again.embed), (0, true));
     let wrong = parse("cluster=A/b&lang=zh");
     assert_eq!(
-        wrong.address(&wrong.named, usual()),
+        wrong.url(&wrong.named, usual()),
         "?cluster=default&lang=zh-CN"
     );
 }
@@ -185,7 +185,7 @@ fn embed_uses_own_cluster_with_fallbacks() {
     }
     let mut setup = parse("embed=1");
     let mut names = vec![setup.cluster.clone()];
-    while setup.next_place() {
+    while setup.next_slot() {
         names.push(setup.cluster.clone());
     }
     assert_eq!(names.len(), 16);
@@ -193,7 +193,7 @@ fn embed_uses_own_cluster_with_fallbacks() {
     names.sort();
     names.dedup();
     assert_eq!(names.len(), 16);
-    assert!(!parse("cluster=lesson").next_place());
+    assert!(!parse("cluster=lesson").next_slot());
 }
 
 #[test]
@@ -214,7 +214,7 @@ fn lessons_and_embeds_default_to_simulated() {
     assert_eq!(parse("recording=x").role(), "conductor");
     for text in ["embed=1", "disks=simulated", "lesson=partition"] {
         let setup = parse(text).with_real_disks();
-        let address = setup.address(&setup.named, setup.settings);
+        let address = setup.url(&setup.named, setup.settings);
         assert!(!is_simulated(&address[1..]), "{address}");
     }
 }
@@ -225,7 +225,7 @@ fn preset_accepts_name_or_number() {
         let setup = parse(text);
         assert_eq!(setup.errors, []);
         assert_eq!(setup.settings.preset, Preset::Etcd);
-        assert_eq!(address("x", setup.settings), "?cluster=x&preset=etcd");
+        assert_eq!(url("x", setup.settings), "?cluster=x&preset=etcd");
     }
     assert!(matches!(
         parse("preset=zookeeper").errors[..],
@@ -249,11 +249,8 @@ fn default_has_scheduler_and_full_replication() {
     assert_eq!((settings.scheduler, settings.replicas), (true, 9));
     let settings = parse("scheduler=off&replicas=5").settings;
     assert_eq!((settings.scheduler, settings.replicas), (false, 5));
-    assert_eq!(
-        address("x", settings),
-        "?cluster=x&scheduler=off&replicas=5"
-    );
-    assert_eq!(address("x", usual()), "?cluster=x");
+    assert_eq!(url("x", settings), "?cluster=x&scheduler=off&replicas=5");
+    assert_eq!(url("x", usual()), "?cluster=x");
 }
 
 #[test]
@@ -263,7 +260,7 @@ fn settings_round_trip_through_url() {
         seed: 99,
         ..usual()
     };
-    let text = address("x", settings);
+    let text = url("x", settings);
     assert_eq!(text, "?cluster=x&stores=7&seed=99");
     assert_eq!(parse(&text[1..]).settings, settings);
 }

@@ -12,7 +12,7 @@ use crate::{
     update::{ClusterMsg, Event, Msg},
 };
 
-const ADDRESS: &str = "https://uni.example/a b.toml";
+const URL: &str = "https://uni.example/a b.toml";
 
 fn page_at(query: &str) -> State {
     let pairs = query.split('&').filter_map(|pair| pair.split_once('='));
@@ -26,7 +26,7 @@ fn page_at(query: &str) -> State {
 fn exercise() -> ScenarioFile {
     let (en, zh) = ("Week 5".to_owned(), "第 5 周".to_owned());
     ScenarioFile {
-        address: Some(ADDRESS.to_owned()),
+        address: Some(URL.to_owned()),
         name: "a b.toml".to_owned(),
         text: "the text".to_owned(),
         title: Text { en, zh },
@@ -51,8 +51,8 @@ fn hear(state: &mut State, message: FromLesson) -> Vec<Effect> {
 }
 
 fn embed(more: &str) -> State {
-    let mut state = page_at(&format!("embed=1&scenario={ADDRESS}&{more}"));
-    assert_eq!(state.open(false), [Effect::FetchFile(ADDRESS.to_owned())]);
+    let mut state = page_at(&format!("embed=1&scenario={URL}&{more}"));
+    assert_eq!(state.open(false), [Effect::FetchFile(URL.to_owned())]);
     state
 }
 
@@ -123,7 +123,7 @@ fn goal_is_dropped_if_file_fails() {
 
 #[test]
 fn exercise_opens_in_its_own_cluster() {
-    let mut state = page_at(&format!("scenario={ADDRESS}"));
+    let mut state = page_at(&format!("scenario={URL}"));
     assert!(state.fetch_named_file().is_some() && state.fetch_named_file().is_none());
     let query = "cluster=exercise&disks=simulated&scenario=https://uni.example/a%20b.toml";
     let effects = hear(&mut state, FromLesson::File(Box::new(exercise())));
@@ -131,7 +131,7 @@ fn exercise_opens_in_its_own_cluster() {
     let mut state = page_at(query);
     assert!(matches!(state.open(false)[..], [Effect::FetchFile(_)]));
     hear(&mut state, FromLesson::File(Box::new(exercise())));
-    assert_eq!(state.setup.lesson_address(None), "?cluster=default");
+    assert_eq!(state.setup.lesson_url(None), "?cluster=default");
 }
 
 #[test]
@@ -139,9 +139,9 @@ fn playlist_starts_only_if_all_files_are_valid() {
     for is_wrong in [false, true] {
         let mut state = page_at("playlist=week5.toml&step=2");
         state.fetch_named_file();
-        let names = vec!["election".to_owned(), ADDRESS.to_owned()];
+        let names = vec!["election".to_owned(), URL.to_owned()];
         let fetches = hear(&mut state, FromLesson::Playlist(names));
-        assert_eq!(fetches, [Effect::FetchFile(ADDRESS.to_owned())]);
+        assert_eq!(fetches, [Effect::FetchFile(URL.to_owned())]);
         let mut file = exercise();
         file.scene.take_if(|_| is_wrong);
         let effects = hear(&mut state, FromLesson::File(Box::new(file)));

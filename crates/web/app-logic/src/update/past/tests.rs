@@ -299,7 +299,7 @@ fn next_at_end_keeps_scene_open() {
 }
 
 /// A replay result for a newly opened run.
-fn filmed(ask: AskId) -> FromConductor {
+fn replay_result(ask: AskId) -> FromConductor {
     let film = vec![frame(1_000), frame(901_000)];
     let result = Ok(ReplayResult {
         film,
@@ -330,7 +330,7 @@ fn late_run_is_ignored_after_navigation() {
             panic!("{sent:?}");
         };
         let ends = does(&mut state, turn);
-        receive(&mut state, filmed(ask));
+        receive(&mut state, replay_result(ask));
         if state.shows_recording() || !ends.contains(&ToConductor::EndWatch) {
             replaced.push(name);
         }

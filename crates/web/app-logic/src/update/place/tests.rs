@@ -213,7 +213,7 @@ fn exercise_continues_after_a_reload_until_it_is_reset() {
             .any(|one| matches!(one, ToConductor::Script { .. }))
     );
     receive(&mut state, FromConductor::Scripted(Ok(true)));
-    assert!(state.can_hand_in());
+    assert!(state.can_submit());
 
     let effects = state.update(Event::Msg(Msg::Confirm(commands::RESET.command())), 0.0);
     assert_eq!(effects, [Effect::StartWorker]);

@@ -18,7 +18,7 @@ use crate::{
     platform::measure,
     state::{
         decimals::{decimals, px},
-        few,
+        small_sort,
         timeline::{ProcessState, RegionRole, Trace, Track},
         viewport::{ViewportChange, tick},
     },
@@ -31,11 +31,11 @@ use crate::{
 };
 
 /// How far before the origin things are drawn, in pixels.
-const SIGHT: f64 = 1_800.0;
+const DRAW_BEFORE: f64 = 1_800.0;
 /// The newest moment moves this far from the origin before the origin changes, in pixels.
 const STRIDE: f64 = 800.0;
 /// How far after the origin present states are drawn, in pixels. The right edge cuts them off.
-const BEYOND: f64 = STRIDE + 160.0;
+const DRAW_AFTER: f64 = STRIDE + 160.0;
 /// The height of the axis and the row of leaders, in pixels.
 const TOP: f64 = 36.0;
 /// The width of the playhead's time label including its margin, in pixels.
@@ -83,8 +83,8 @@ impl<'a> View<'a> {
 
     /// The visible part of a span, from left to right. Without an `end` it lasts until now.
     fn seen(&self, begin: VirtualTime, end: Option<VirtualTime>) -> Option<(f64, f64)> {
-        let left = self.x(begin).max(-SIGHT);
-        let right = end.map_or(BEYOND, |end| self.x(end)).min(BEYOND);
+        let left = self.x(begin).max(-DRAW_BEFORE);
+        let right = end.map_or(DRAW_AFTER, |end| self.x(end)).min(DRAW_AFTER);
         (right > left).then_some((left, right))
     }
 
@@ -103,7 +103,7 @@ impl<'a> View<'a> {
 
     /// Whether an instant is visible.
     pub(super) fn shows(&self, at: VirtualTime) -> bool {
-        (-SIGHT..=BEYOND).contains(&self.x(at))
+        (-DRAW_BEFORE..=DRAW_AFTER).contains(&self.x(at))
     }
 }
 
@@ -333,7 +333,7 @@ fn playhead(cx: ViewContext<'_>, view: &View<'_>, height: f64) -> Html {
     html! {
         <g class="ln-playhead" data-testid="playhead">
             <rect class="ln-future" x={px(x)} y="16"
-                width={px((BEYOND - x).max(0.0))}
+                width={px((DRAW_AFTER - x).max(0.0))}
                 height={px(height - 16.0)} />
             <path d={format!("M{} 0V{}", px(x), px(height))} />
             <rect class="ln-tag" x={px(tag - 27.0)} width="54" height="16" rx="3" />
@@ -346,10 +346,10 @@ fn playhead(cx: ViewContext<'_>, view: &View<'_>, height: f64) -> Html {
 fn ground(view: &View<'_>, height: f64) -> Html {
     let step = tick(view.scale, 76.0);
     let digits = (6_usize).saturating_sub(step.ilog10() as usize).min(3);
-    let first = (view.origin.get() as f64 - SIGHT / view.scale * 1e6).max(0.0) as u64 / step;
-    let count = ((SIGHT + BEYOND) / view.scale * 1e6) as u64 / step + 2;
+    let first = (view.origin.get() as f64 - DRAW_BEFORE / view.scale * 1e6).max(0.0) as u64 / step;
+    let count = ((DRAW_BEFORE + DRAW_AFTER) / view.scale * 1e6) as u64 / step + 2;
     let ticks = (first..=first + count).map(|nth| VirtualTime::new(nth * step));
-    let ticks: Vec<VirtualTime> = ticks.filter(|at| view.x(*at) < BEYOND).collect();
+    let ticks: Vec<VirtualTime> = ticks.filter(|at| view.x(*at) < DRAW_AFTER).collect();
     let line = |at: &VirtualTime| format!("M{} 16V{}", px(view.x(*at)), px(height));
     let lines: String = ticks.iter().map(line).collect();
     let label = |at: &VirtualTime| {
@@ -380,7 +380,7 @@ fn leaders(cx: ViewContext<'_>, view: &View<'_>) -> Html {
         // A band that reaches the right edge has its name there, where it does not move with the
         // background.
         let room = reign.room(&reigns[nth + 1..]);
-        let words = (!reign.lasts).then(|| reign.words(cx, room));
+        let words = (!reign.lasts).then(|| reign.band_label(cx, room));
         let words = words.flatten();
         html! {
             <g class={classes!("ln-term", term_class(reign.term))} data-testid="timeline-term"
@@ -400,7 +400,7 @@ fn leader_now(cx: ViewContext<'_>, view: &View<'_>) -> Html {
     let reigns = reigns(cx, view);
     let newest = reigns.last().filter(|reign| reign.lasts);
     let width = |reign: &LeaderBand| view.x(view.edge) - reign.seen.0;
-    let named = newest.and_then(|reign| Some((reign, reign.words(cx, width(reign))?)));
+    let named = newest.and_then(|reign| Some((reign, reign.band_label(cx, width(reign))?)));
     let Some((reign, words)) = named else {
         return Html::default();
     };
@@ -428,7 +428,7 @@ impl LeaderBand {
     }
 
     /// The label, or `None` if the band is too short.
-    fn words(&self, cx: ViewContext<'_>, width: f64) -> Option<String> {
+    fn band_label(&self, cx: ViewContext<'_>, width: f64) -> Option<String> {
         let term = self.term.get().to_string();
         match width {
             width if width > 130.0 => Some(cx.tr(
@@ -468,7 +468,7 @@ fn reigns(cx: ViewContext<'_>, view: &View<'_>) -> Vec<LeaderBand> {
             }
         }
     }
-    few::sort_by_key(&mut reigns, |reign| (reign.term, reign.store));
+    small_sort::sort_by_key(&mut reigns, |reign| (reign.term, reign.store));
     reigns
 }
 

@@ -76,7 +76,7 @@ fn role(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
             } else if is_alive(&store.life) {
                 { role_icon(store.role) }{ cx.t(variants::role_key(store.role)) }
             } else {
-                <span class="bad-t">{ cx.t(variants::life_key(&store.life)) }</span>
+                <span class="bad-t">{ cx.t(variants::process_state_key(&store.life)) }</span>
             }
         </span>
     }

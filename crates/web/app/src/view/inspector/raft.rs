@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use crate::{
     i18n::variants,
-    state::{few, is_alive, store_state},
+    state::{is_alive, small_sort, store_state},
     view::{
         context::{ViewContext, term_pill, yes},
         explanation,
@@ -188,7 +188,7 @@ fn progress(cx: ViewContext<'_>, leader: &StoreFrame, peer: &PeerView) -> Html {
     };
     let others = peer.progress.iter().filter(|known| known.peer != peer.peer);
     let mut all: Vec<&ProgressView> = others.chain([&own]).collect();
-    few::sort_by_key(&mut all, |known| known.peer);
+    small_sort::sort_by_key(&mut all, |known| known.peer);
     let row = |known: &ProgressView| {
         let store = store_of(&peer.region, Some(known.peer));
         let own = known.peer == peer.peer;

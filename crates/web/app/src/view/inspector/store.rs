@@ -24,13 +24,13 @@ use crate::{
 
 /// Renders the *Store* tab.
 pub fn store(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&StoreView>) -> Html {
-    let life = cx.state.life(store.id);
+    let life = cx.state.process_state(store.id);
     let life = life.unwrap_or_else(|| store.life.clone());
     let life = Field::drawn(
         "life",
         "field-life",
-        &variants::life(&life),
-        html! { { cx.t(variants::life_key(&life)) } },
+        &variants::process_state(&life),
+        html! { { cx.t(variants::process_state_key(&life)) } },
     );
     let mut list = vec![
         life,

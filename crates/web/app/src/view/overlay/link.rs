@@ -125,7 +125,7 @@ fn values(
         let change = *change;
         html! {
             <button type="button" data-testid="link-value"
-                aria-pressed={yes(cx.state.are_so(links, change))}
+                aria-pressed={yes(cx.state.all_have(links, change))}
                 onclick={cx.on(NetworkMsg::ChangeLinks(links, Some(change)))}>
                 { amount(change).trim_end_matches(" KB/s") }
             </button>
@@ -150,7 +150,7 @@ fn amount(change: LinkChange) -> String {
 }
 
 /// Describes how `plan` differs from the cluster settings.
-pub fn words(cx: ViewContext<'_>, plan: LinkPlan) -> Vec<String> {
+pub fn describe_plan(cx: ViewContext<'_>, plan: LinkPlan) -> Vec<String> {
     let usual = LinkPlan::of(&cx.state.settings());
     let latency = |plan: &LinkPlan| (plan.latency_ms_min, plan.latency_ms_max);
     let mut words = Vec::new();

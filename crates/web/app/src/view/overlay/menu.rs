@@ -95,7 +95,7 @@ fn head(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
                 { term_pill(store.term) }</span>
         }
     } else {
-        html! { <span class="bad-t">{ cx.t(variants::life_key(&store.life)) }</span> }
+        html! { <span class="bad-t">{ cx.t(variants::process_state_key(&store.life)) }</span> }
     }
 }
 

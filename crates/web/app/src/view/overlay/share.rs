@@ -13,8 +13,8 @@ const PARTS: [&str; 2] = ["stage", "dock"];
 
 /// Renders the share link and the embed snippet once they are ready.
 pub fn share(cx: ViewContext<'_>) -> Html {
-    if cx.state.can_hand_in() {
-        return hand_in(cx);
+    if cx.state.can_submit() {
+        return submission_dialog(cx);
     }
     let content = html! {
         <div class="dg-body">
@@ -40,7 +40,7 @@ pub fn share(cx: ViewContext<'_>) -> Html {
 }
 
 /// The submission dialog, which shows only the link.
-fn hand_in(cx: ViewContext<'_>) -> Html {
+fn submission_dialog(cx: ViewContext<'_>) -> Html {
     let content = html! {
         <div class="dg-body">
             <p>{ cx.t("hand-in-text") }</p>
@@ -52,7 +52,7 @@ fn hand_in(cx: ViewContext<'_>) -> Html {
 
 /// The link to the run from the replay worker, and the matching embed attribute.
 fn run(cx: ViewContext<'_>) -> Option<(String, String)> {
-    let link = browser::address_with(cx.state.share.link.as_deref()?)?;
+    let link = browser::url_with(cx.state.share.link.as_deref()?)?;
     let attribute = format!("link=\"{link}\"");
     Some((link, attribute))
 }
@@ -65,13 +65,13 @@ fn scene(cx: ViewContext<'_>) -> Option<(String, String)> {
         Some(at) => (format!("&at={at}"), format!("at=\"{at}\"")),
         None => (String::new(), "paused".to_owned()),
     };
-    let link = browser::address_with(&format!("?scenario={scene}{parameter}"))?;
+    let link = browser::url_with(&format!("?scenario={scene}{parameter}"))?;
     Some((link, format!("scenario=\"{scene}\" {attribute}")))
 }
 
 /// The HTML snippet that embeds the moment in another page.
 fn element(cx: ViewContext<'_>, what: &str) -> String {
-    let script = browser::address_with("embed.js").unwrap_or_default();
+    let script = browser::url_with("embed.js").unwrap_or_default();
     let show = match cx.state.is_about_logs() {
         true => " show=\"stage log\"",
         false => "",

@@ -26,7 +26,7 @@ pub fn dial(cx: ViewContext<'_>, id: StoreId, store: Option<&StoreFrame>, scale:
             { ring(id, store) }
             { core(store) }
             { votes(cx, store) }
-            { badge(cx.state.life(id).as_ref()) }
+            { badge(cx.state.process_state(id).as_ref()) }
         </svg>
     }
 }
@@ -154,7 +154,7 @@ fn votes(cx: ViewContext<'_>, store: Option<&StoreFrame>) -> Html {
 
 /// Whether a partition separates two stores.
 #[must_use]
-pub fn walled(cx: ViewContext<'_>, a: StoreId, b: StoreId) -> bool {
+pub fn is_partitioned(cx: ViewContext<'_>, a: StoreId, b: StoreId) -> bool {
     let side = |store: StoreId| {
         cx.state
             .cut()

@@ -235,7 +235,7 @@ pub(super) fn fate(cx: ViewContext<'_>, stores: &[StoreId]) -> String {
     }
     let args = || {
         [
-            ("votes", cx.state.votes_at_hand(stores).to_string().into()),
+            ("votes", cx.state.running_voters(stores).to_string().into()),
             ("voters", cx.state.voters().to_string().into()),
         ]
     };

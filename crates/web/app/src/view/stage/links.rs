@@ -16,7 +16,7 @@ use crate::{
     view::{
         context::{ViewContext, yes},
         overlay::link,
-        stage::dial::walled,
+        stage::dial::is_partitioned,
     },
 };
 
@@ -82,7 +82,7 @@ fn differences(cx: ViewContext<'_>, geometry: &Geometry, a: StoreId, b: StoreId)
     let [there, back] = [(a, b), (b, a)].map(|way| cx.state.own_plan(way));
     let is_same = there == back;
     let label = |from: StoreId, to: StoreId, plan: Option<LinkPlan>| {
-        let mut words = link::words(cx, plan?);
+        let mut words = link::describe_plan(cx, plan?);
         let (begin, end) = geometry.way(from, to, LABEL_LANE)?;
         // A small stage fits only one property, but has no gauge in its center.
         let share = if geometry.room.small { 0.5 } else { 0.3 };
@@ -110,7 +110,7 @@ fn link(cx: ViewContext<'_>, geometry: &Geometry, a: StoreId, b: StoreId) -> Htm
     let Some((from, to)) = geometry.way(a, b, 0.0) else {
         return Html::default();
     };
-    let cut = walled(cx, a, b);
+    let cut = is_partitioned(cx, a, b);
     let to_cut = cx.state.partition.tool == Tool::Partition
         && cx.state.partition.far_side.contains(&a) != cx.state.partition.far_side.contains(&b);
     let leads = [(a, b), (b, a)].into_iter().any(|(id, other)| {

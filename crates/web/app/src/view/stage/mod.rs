@@ -16,7 +16,7 @@ use crate::{
     platform::measure,
     state::{
         State,
-        geometry::{CROWD, Point},
+        geometry::{COMPACT_ABOVE, Point},
         is_alive,
         message::{name, named},
         page::Tool,
@@ -31,7 +31,7 @@ pub fn stage(cx: ViewContext<'_>) -> Html {
     let torn = !geometry.islands.is_empty();
     let tool = cx.state.partition.tool;
     let (is_partitioning, is_choosing) = (tool == Tool::Partition, tool == Tool::Voters);
-    let crowded = geometry.places.len() > CROWD;
+    let crowded = geometry.places.len() > COMPACT_ABOVE;
     let has_gauge = !torn && !is_partitioning;
     let is_drawing = cx.state.partition.line.is_some();
     // A run of the user's servers has no live present, so it is never styled as the past.

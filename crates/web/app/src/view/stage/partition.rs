@@ -14,7 +14,7 @@ use crate::{
     view::{
         context::{ViewContext, yes},
         stage::{
-            dial::walled,
+            dial::is_partitioned,
             header::{fate, on_click},
         },
     },
@@ -73,7 +73,7 @@ fn side(cx: ViewContext<'_>, stores: &[StoreId], style: Option<String>) -> Html 
         Some(leader) => cx.tr(
             "fate-keeps-leader",
             [
-                ("votes", cx.state.votes_at_hand(stores).to_string().into()),
+                ("votes", cx.state.running_voters(stores).to_string().into()),
                 ("voters", cx.state.voters().to_string().into()),
                 ("store", leader.to_string().into()),
             ],
@@ -113,7 +113,11 @@ fn beside(cx: ViewContext<'_>, geometry: &Geometry, line: PartitionLine) -> Html
 fn links(cx: ViewContext<'_>) -> usize {
     let is_far = |store: &StoreId| cx.state.partition.far_side.contains(store);
     let (far, near): (Vec<_>, Vec<_>) = cx.state.stores().into_iter().partition(is_far);
-    let whole = |a: StoreId| near.iter().filter(move |b| !walled(cx, a, **b)).count();
+    let whole = |a: StoreId| {
+        near.iter()
+            .filter(move |b| !is_partitioned(cx, a, **b))
+            .count()
+    };
     far.into_iter().map(whole).sum()
 }
 

@@ -76,7 +76,7 @@ pub fn store(cx: ViewContext<'_>, geometry: &Geometry, place: Place) -> Html {
             data-peer={frame.map(|store| {
                 store.peer.map(|peer| peer.get().to_string()).unwrap_or_default()
             })}
-            data-life={frame.map(|store| variants::life(&store.life))}
+            data-life={frame.map(|store| variants::process_state(&store.life))}
             data-term={frame.map(|store| store.term.get().to_string())}
             data-incarnation={frame.map(|store| store.incarnation.to_string())}
             data-vote={frame.map(|store| optional(store.vote))}
@@ -137,13 +137,13 @@ fn role_name(store: &StoreFrame) -> &'static str {
     }
 }
 
-fn role_words(cx: ViewContext<'_>, frame: Option<&StoreFrame>) -> String {
+fn role_label(cx: ViewContext<'_>, frame: Option<&StoreFrame>) -> String {
     match frame {
         None => cx.t("life-starting"),
         Some(store) if is_alive(&store.life) && store.peer.is_none() => cx.t("role-none"),
         Some(store) if is_alive(&store.life) && is_learner(store) => cx.t("role-learner"),
         Some(store) if is_alive(&store.life) => cx.t(variants::role_key(store.role)),
-        Some(store) => cx.t(variants::life_key(&store.life)),
+        Some(store) => cx.t(variants::process_state_key(&store.life)),
     }
 }
 
@@ -160,7 +160,7 @@ fn tag(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFrame>) -> Html {
     let will_crash = frame.is_some_and(|store| store.crashes_at.is_some());
     html! {
         <span class="tag-under">
-            <b>{ id.to_string() }</b>{ " " }{ role_words(cx, frame) }
+            <b>{ id.to_string() }</b>{ " " }{ role_label(cx, frame) }
             if let Some(store) = frame {
                 <span aria-hidden="true">{ injected_bugs::mark(cx, store) }</span>
             }
@@ -196,7 +196,7 @@ fn card(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFrame>) -> Html {
                 <b class="p-name">{ id.to_string() }</b>
                 <span class="p-role">
                     if let Some(store) = frame.filter(|_| alive) { { sign(store) } }
-                    if alive { { role_words(cx, frame) } }
+                    if alive { { role_label(cx, frame) } }
                 </span>
                 if let Some((class, words)) = status(cx, frame) {
                     <span class={classes!("p-state", class)}>{ words }</span>
@@ -218,7 +218,7 @@ fn card(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFrame>) -> Html {
             if let Some(store) = frame.filter(|_| cx.state.watched.is_none()) {
                 <span class="p-more" aria-hidden="true">
                     { ruler::chips(cx, store) }
-                    { last_word(cx, store) }
+                    { stop_reason(cx, store) }
                     { injected_bugs::mark(cx, store) }
                     { disk(cx, store) }
                 </span>
@@ -241,7 +241,7 @@ fn status(cx: ViewContext<'_>, frame: Option<&StoreFrame>) -> Option<(&'static s
     };
     let life = cx
         .state
-        .life(store.id)
+        .process_state(store.id)
         .unwrap_or_else(|| store.life.clone());
     let class = match life {
         Life::Up => return fault(cx, store),
@@ -249,7 +249,7 @@ fn status(cx: ViewContext<'_>, frame: Option<&StoreFrame>) -> Option<(&'static s
         Life::Late | Life::Paused => "warn",
         Life::Crashed | Life::Stopped(_) => "bad",
     };
-    Some((class, cx.t(variants::life_key(&life))))
+    Some((class, cx.t(variants::process_state_key(&life))))
 }
 
 /// A note about a scheduled crash or, failing that, clock drift.
@@ -280,7 +280,7 @@ fn clock(cx: ViewContext<'_>, store: &StoreFrame) -> Option<(&'static str, Strin
     Some(("warn", cx.t(key)))
 }
 
-fn last_word(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
+fn stop_reason(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let Life::Stopped(stop) = &store.life else {
         return Html::default();
     };

@@ -21,27 +21,27 @@ impl TraceRun {
     /// Returns the timeline frames of `group`, with the messages near `about`. They begin once all
     /// servers have started. Frames of the other groups come first, without messages, so that the
     /// timeline can show them on demand.
-    pub(crate) fn film(&self, about: Place, group: u32) -> Vec<Frame> {
+    pub(crate) fn timeline_frames(&self, about: Place, group: u32) -> Vec<Frame> {
         let groups = self.world(self.end()).groups;
         let others = groups.keys().filter(|other| **other != group);
         let mut film: Vec<Frame> = others
             .take(OTHERS_MAX)
-            .flat_map(|other| self.film_of(about, *other, 0..0))
+            .flat_map(|other| self.timeline_frames_near(about, *other, 0..0))
             .collect();
         let middle = self.ends.partition_point(|(place, _)| *place < about);
         let near = middle.saturating_sub(MESSAGES_BEFORE)..middle + MESSAGES_AFTER;
-        film.extend(self.film_of(about, group, near));
+        film.extend(self.timeline_frames_near(about, group, near));
         film
     }
 
-    fn film_of(&self, about: Place, group: u32, near: Range<usize>) -> Vec<Frame> {
+    fn timeline_frames_near(&self, about: Place, group: u32, near: Range<usize>) -> Vec<Frame> {
         let places = self.places(about, &near);
         let mut world = World::default();
         let (mut carried, mut since) = (0, 0);
         let mut film = Vec::with_capacity(places.len());
         for place in places {
             for line in carried..place {
-                self.carry_out(line, &mut world);
+                self.apply_line(line, &mut world);
             }
             carried = place;
             let mut frame = self.draw(&world, self.moment(place), group);

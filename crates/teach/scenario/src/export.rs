@@ -62,7 +62,7 @@ pub fn write(recording: &Recording, rule_registries: RuleRegistries) -> String {
     let mut left = &actions[..];
     while let Some((at, action)) = left.first() {
         pass(&mut text, &mut run, *at);
-        let count = match said(left, &run.frame()) {
+        let count = match matching_line(left, &run.frame()) {
             Some((line, count)) => {
                 push_line(&mut text, &line);
                 count
@@ -138,7 +138,7 @@ fn quoted(line: &str) -> String {
 }
 
 /// Returns a line that reproduces a prefix of `actions`, and the length of that prefix.
-fn said(actions: &[(VirtualTime, &Action)], frame: &Frame) -> Option<(String, usize)> {
+fn matching_line(actions: &[(VirtualTime, &Action)], frame: &Frame) -> Option<(String, usize)> {
     let (at, first) = *actions.first()?;
     let line = line(first, frame)?;
     let Ok(Line::Do(instruction)) = Line::try_from(line) else {
@@ -182,7 +182,7 @@ fn line(action: &Action, frame: &Frame) -> Option<String> {
         Action::Heal => "heal".to_owned(),
         Action::Submit { command, via } => {
             let via = via.map(|via| format!(" via {}", name(via)));
-            format!("{}{}", wish(command)?, via.unwrap_or_default())
+            format!("{}{}", format_command(command)?, via.unwrap_or_default())
         }
         Action::Set { name, value } => format!("set {name} = {value}"),
         Action::Block { ways } if ways.is_empty() => "unblock".to_owned(),
@@ -205,7 +205,11 @@ fn line(action: &Action, frame: &Frame) -> Option<String> {
         },
         Action::Link { from, to, plan } => match plan {
             Some(plan) if plan.clogged => format!("clog {}", link((*from, *to))),
-            Some(plan) => format!("link {}: {}", link((*from, *to)), own(*plan, frame)),
+            Some(plan) => format!(
+                "link {}: {}",
+                link((*from, *to)),
+                link_overrides(*plan, frame)
+            ),
             None => format!("link {}", link((*from, *to))),
         },
         Action::Message { id, action, .. } => {
@@ -241,7 +245,7 @@ fn link((from, to): (StoreId, StoreId)) -> String {
 }
 
 /// Formats the link settings that differ from the cluster's.
-fn own(mut plan: LinkPlan, frame: &Frame) -> String {
+fn link_overrides(mut plan: LinkPlan, frame: &Frame) -> String {
     let mut usual = LinkPlan::of(&frame.settings);
     let settings = LINK_SETTINGS.iter().filter_map(|(name, place)| {
         let (own, usual) = (*place(&mut plan), *place(&mut usual));
@@ -263,7 +267,7 @@ fn text(bytes: &[u8]) -> Option<&str> {
 }
 
 /// Formats a client command.
-fn wish(command: &Command) -> Option<String> {
+fn format_command(command: &Command) -> Option<String> {
     Some(match command {
         Command::Put { key, value, .. } => format!("put {} = {}", text(key)?, text(value)?),
         Command::Append { key, value } => format!("append {} = {}", text(key)?, text(value)?),

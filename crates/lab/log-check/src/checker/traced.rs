@@ -48,7 +48,7 @@ impl Group {
                     false => (to, before.to),
                 };
                 let broken = Broken::VotedTwice { term, to, then };
-                self.together(broken, before.seen, seen);
+                self.report_pair(broken, before.seen, seen);
             }
             Some(_) => {}
         }

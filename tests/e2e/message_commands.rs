@@ -2,7 +2,7 @@
 
 use anyhow::{Context, Result, ensure};
 use protocol::Run;
-use tests::harness::{Page, beside, by};
+use tests::harness::{Page, by, run_parallel};
 use types::frame::{Frame, LossReason, MessageDetail, MessageFrame};
 use types::id::StoreId;
 use types::raft::{LogIndex, MessageKind};
@@ -49,10 +49,10 @@ fn last_of(frame: &Frame, store: StoreId) -> LogIndex {
 
 #[tokio::test]
 async fn dropping_append_affects_only_that_message() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page(SLOW).await?;
         let leader = page.leader().await?.id;
-        page.level().await?;
+        page.wait_for_convergence().await?;
         page.pause().await?;
         let before = step_until(&page, "nothing is on its way", |frame| {
             frame.messages.is_empty().then(|| frame.clone())
@@ -97,7 +97,7 @@ async fn dropping_append_affects_only_that_message() -> Result<()> {
 
 #[tokio::test]
 async fn keyboard_selects_delays_holds_and_releases_message() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page(SLOW).await?;
         page.leader().await?;
         page.pause().await?;

@@ -33,7 +33,7 @@ const VOTES_MAX: usize = 4_096;
 
 /// The reason why a group's lines cannot be checked.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Doubt {
+pub(crate) enum Ambiguity {
     /// The term of an etcd or TiKV server decreased even though it is persisted.
     TermFell { server: usize, from: u64, to: u64 },
     /// Two servers with the same name are running concurrently.
@@ -117,7 +117,7 @@ pub(crate) struct Group {
     leader_commits: Vec<LeaderCommit>,
     sums: SortedMap<u64, (u64, LogLine)>,
     findings: Vec<Finding>,
-    pub(crate) doubt: Option<Doubt>,
+    pub(crate) doubt: Option<Ambiguity>,
     /// The first line from a server that lost its term. Later lines may belong to another cluster.
     forgot: Option<Place>,
     /// Whether log indexes restart after a snapshot, which disables index-based checks.
@@ -171,12 +171,12 @@ impl Group {
         }
         if let Some(term) = claim.term {
             self.enter_term(term, claim.source, seen);
-            self.judge(term, claim, seen);
+            self.check_claim(term, claim, seen);
         }
         true
     }
 
-    fn judge(&mut self, term: u64, claim: &Claim<'_>, seen: LogLine) {
+    fn check_claim(&mut self, term: u64, claim: &Claim<'_>, seen: LogLine) {
         match claim.source {
             Source::State => self.counts.states += 1,
             Source::Core => self.counts.events += 1,
@@ -190,7 +190,7 @@ impl Group {
         if let Some([own, candidate]) = claim.compared
             && candidate < own
         {
-            self.alone(Broken::VotedForOlderLog { own, candidate }, seen);
+            self.report_single(Broken::VotedForOlderLog { own, candidate }, seen);
         }
         let before = self.servers[seen.server].state.take();
         self.numbers(before.as_ref(), claim, seen);
@@ -231,7 +231,7 @@ impl Group {
 
     /// Raft libraries persist the term across restarts, so this server may be from another cluster.
     fn term_fell(&mut self, server: usize, from: u64, to: u64) {
-        let doubt = Doubt::TermFell { server, from, to };
+        let doubt = Ambiguity::TermFell { server, from, to };
         self.doubt.get_or_insert(doubt);
     }
 
@@ -243,7 +243,7 @@ impl Group {
                 self.counts.wins += 1;
             }
             Some(first) if first.server != seen.server => {
-                self.together(Broken::TwoLeaders { term }, first, seen);
+                self.report_pair(Broken::TwoLeaders { term }, first, seen);
             }
             Some(_) => {}
         }
@@ -254,7 +254,7 @@ impl Group {
             && to != seen.server
             && self.servers[to].is_known
         {
-            self.together(Broken::LeadsOnOthersVotes { term, to }, voted, seen);
+            self.report_pair(Broken::LeadsOnOthersVotes { term, to }, voted, seen);
         }
     }
 
@@ -303,7 +303,7 @@ impl Group {
                 grade: Grade::LooksBroken,
                 ..seen
             };
-            self.together(Broken::VoteForgotten { term, to }, before.seen, seen);
+            self.report_pair(Broken::VoteForgotten { term, to }, before.seen, seen);
             return;
         }
         let broken = Broken::VotedTwice {
@@ -311,7 +311,7 @@ impl Group {
             to: before.to,
             then: to,
         };
-        self.together(broken, before.seen, seen);
+        self.report_pair(broken, before.seen, seen);
     }
 
     fn first_vote(&mut self, vote: Vote) {
@@ -332,12 +332,12 @@ impl Group {
             && vote.to != seen.server
         {
             let to = vote.to;
-            self.together(Broken::LeadsOnOthersVotes { term, to }, win, seen);
+            self.report_pair(Broken::LeadsOnOthersVotes { term, to }, win, seen);
         }
     }
 
     /// Records a violation proved by two contradictory lines.
-    fn together(&mut self, broken: Broken, one: LogLine, other: LogLine) {
+    fn report_pair(&mut self, broken: Broken, one: LogLine, other: LogLine) {
         let kind = std::mem::discriminant(&broken);
         let same = |finding: &&Finding| std::mem::discriminant(&finding.broken) == kind;
         if self.findings.iter().filter(same).count() >= FINDINGS_MAX {
@@ -358,12 +358,12 @@ impl Group {
     /// Records a violation proved by a line and the previous state of the same server.
     fn transition(&mut self, broken: Broken, seen: LogLine) {
         let previous = self.servers[seen.server].state_line;
-        self.together(broken, previous.unwrap_or(seen), seen);
+        self.report_pair(broken, previous.unwrap_or(seen), seen);
     }
 
     /// Records a violation proved by a single line.
-    fn alone(&mut self, broken: Broken, seen: LogLine) {
-        self.together(broken, seen, seen);
+    fn report_single(&mut self, broken: Broken, seen: LogLine) {
+        self.report_pair(broken, seen, seen);
     }
 
     /// Returns the proven violations, ordered by their second line. `is_one` is true if the test is
@@ -381,7 +381,7 @@ impl Group {
     /// Returns the contradictions that match the predicate `counts`.
     fn contradictions(&self, counts: impl Fn(&Finding) -> bool) -> Vec<Finding> {
         let counts = |finding: &&Finding| {
-            let rests = finding.broken.rests_on_indexes();
+            let rests = finding.broken.depends_on_indexes();
             self.doubt.is_none() && !(rests && self.is_renumbered) && counts(finding)
         };
         let mut findings: Vec<Finding> = self.findings.iter().filter(counts).copied().collect();

@@ -6,8 +6,8 @@ use anyhow::{Context, Result, ensure};
 use protocol::Hook;
 use serde_json::json;
 use tests::harness::{
-    Bench, Hosting, ONE_REGION, Options, PATIENCE, Page, REPORTS, SUB_PATH, Selector, Server,
-    beside, by, storage_name, until,
+    Fixture, Hosting, ONE_REGION, Options, Page, REPORTS, SUB_PATH, Selector, Server, TIMEOUT, by,
+    run_parallel, storage_name, until,
 };
 use types::frame::Life;
 use types::io::Stop;
@@ -43,12 +43,12 @@ async fn says_memory(page: &Page) -> Result<()> {
 
 #[tokio::test]
 async fn blocked_indexeddb_falls_back_to_memory_with_banner() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let options = Options {
             no_site_data: true,
             ..Options::default()
         };
-        let page = Page::new(bench.browser(&options).await?, &bench.address(""));
+        let page = Page::new(bench.browser(&options).await?, &bench.page_url(""));
         page.open().await?;
         says_memory(&page).await?;
         works(&page).await
@@ -57,7 +57,7 @@ async fn blocked_indexeddb_falls_back_to_memory_with_banner() -> Result<()> {
 }
 
 /// A page on another origin with our page in a sandboxed frame. The driver is in the frame.
-async fn framed(bench: &Bench, inner: &Server) -> Result<(Server, Page)> {
+async fn framed(bench: &Fixture, inner: &Server) -> Result<(Server, Page)> {
     let url = inner.url(&format!(
         "/?hooks=1&cluster={}{ONE_REGION}",
         bench.cluster("c")
@@ -85,7 +85,7 @@ async fn framed(bench: &Bench, inner: &Server) -> Result<(Server, Page)> {
 
 #[tokio::test]
 async fn sandboxed_frame_with_cors_uses_memory_disks() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let inner = bench
             .host(Hosting {
                 cors: true,
@@ -106,7 +106,7 @@ async fn says_missing(page: &Page, what: &str) -> Result<()> {
         const failed = document.getElementById('failed');
         const seen = failed && getComputedStyle(failed).display !== 'none';
         return [document.documentElement.dataset.failed ?? '', seen ? failed.innerText : ''];";
-    until(format!("the page says {what}"), PATIENCE, || async {
+    until(format!("the page says {what}"), TIMEOUT, || async {
         let (failed, text): (String, String) = page.script(script, &[]).await?;
         Ok((failed == what && text.trim().len() > 20).then_some(()))
     })
@@ -115,7 +115,7 @@ async fn says_missing(page: &Page, what: &str) -> Result<()> {
 
 #[tokio::test]
 async fn sandboxed_frame_without_cors_shows_static_error() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let inner = bench.host(Hosting::default()).await?;
         let (_outer, page) = framed(&bench, &inner).await?;
         says_missing(&page, "no-module").await
@@ -125,7 +125,7 @@ async fn sandboxed_frame_without_cors_shows_static_error() -> Result<()> {
 
 #[tokio::test]
 async fn missing_webassembly_or_workers_shows_error() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let session = bench.browser(&Options::default()).await?;
         for (name, failure) in [("WebAssembly", "no-wasm"), ("Worker", "no-worker")] {
             let prelude = Some(format!("delete globalThis.{name};"));
@@ -158,7 +158,7 @@ const WATCH_LOCKS: &str = "
 
 #[tokio::test]
 async fn takeover_stops_first_tabs_stores_before_starting() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let first = bench.live_page("").await?;
         works(&first).await?;
         let locks = storage_name(&bench.cluster("c"));
@@ -213,7 +213,7 @@ async fn takeover_stops_first_tabs_stores_before_starting() -> Result<()> {
 
 #[tokio::test]
 async fn store_panic_shows_as_crash_with_message() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.live_page("").await?;
         let store = page.leader().await?.id;
         page.put("kept", "1").await?;
@@ -243,14 +243,14 @@ async fn store_panic_shows_as_crash_with_message() -> Result<()> {
         page.leader().await?;
         ensure!(page.get("kept").await?.as_deref() == Some("1"));
         page.start(store).await?;
-        page.level().await.map(drop)
+        page.wait_for_convergence().await.map(drop)
     })
     .await
 }
 
 #[tokio::test]
 async fn conductor_panic_is_reported_and_disks_survive() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;
         page.put("kept", "1").await?;
@@ -292,7 +292,7 @@ async fn breaches(page: &Page, server: &Server) -> Result<()> {
 
 #[tokio::test]
 async fn page_runs_under_strict_csp_without_external_requests() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let session = bench.browser(&Options::default()).await?;
         for policy in [STRICT, NOTHING_FROM_OUTSIDE] {
             let hosting = Hosting {
@@ -343,7 +343,7 @@ fn is_local(name: &str) -> bool {
 
 #[tokio::test]
 async fn page_runs_from_subpath() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let path = format!(
             "{SUB_PATH}?hooks=1&cluster={}{ONE_REGION}",
             bench.cluster("c")
@@ -366,7 +366,7 @@ async fn page_runs_from_subpath() -> Result<()> {
 
 #[tokio::test]
 async fn invalid_url_shows_error() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let session = bench.browser(&Options::default()).await?;
         let page = Page::new(session, &bench.server.url("/?hooks=1&stores=11"));
         page.session.driver.goto(page.url.as_str()).await?;

@@ -14,7 +14,7 @@ use types::{
 /// A syntax error in a scenario line.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{line:?}: {problem}")]
-pub struct WordError {
+pub struct SyntaxError {
     /// The source text of the line.
     pub line: String,
     /// A description of the error.
@@ -25,11 +25,11 @@ pub struct WordError {
 /// would point to the enclosing array.
 pub(crate) fn read_line<'de, T, D>(deserializer: D) -> Result<T, D::Error>
 where
-    T: TryFrom<String, Error = WordError>,
+    T: TryFrom<String, Error = SyntaxError>,
     D: Deserializer<'de>,
 {
     struct LineVisitor<T>(PhantomData<T>);
-    impl<T: TryFrom<String, Error = WordError>> Visitor<'_> for LineVisitor<T> {
+    impl<T: TryFrom<String, Error = SyntaxError>> Visitor<'_> for LineVisitor<T> {
         type Value = T;
 
         fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -73,7 +73,7 @@ impl Comparison {
 impl Bound {
     /// Returns whether `value` satisfies the bound.
     #[must_use]
-    pub(crate) const fn admits(self, value: u64) -> bool {
+    pub(crate) const fn is_satisfied_by(self, value: u64) -> bool {
         match self.comparison {
             Comparison::Equal => value == self.value,
             Comparison::AtLeast => value >= self.value,

@@ -3,7 +3,7 @@
 
 use anyhow::{Result, ensure};
 use serde_json::json;
-use tests::harness::{PATIENCE, Page, beside, by, until};
+use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
 use types::frame::{Frame, Life};
 use types::id::StoreId;
 
@@ -14,7 +14,7 @@ const ESCAPE: &str = "\u{e00c}";
 
 /// Waits until an element is gone.
 async fn gone(page: &Page, id: &str) -> Result<()> {
-    until(format!("{id} is gone"), PATIENCE, || async {
+    until(format!("{id} is gone"), TIMEOUT, || async {
         Ok((!page.shows(&by(id)).await?).then_some(()))
     })
     .await
@@ -22,12 +22,12 @@ async fn gone(page: &Page, id: &str) -> Result<()> {
 
 #[tokio::test]
 async fn welcome_suggests_crash_and_closes_on_first_action() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("&welcome=1").await?;
         page.data_is(&by("welcome-step"), "step", "crash").await?;
         let leader = page.leader().await?.id;
         page.click(&by("welcome-do")).await?;
-        page.life(leader, &Life::Crashed).await?;
+        page.wait_for_state(leader, &Life::Crashed).await?;
         gone(&page, "welcome").await
     })
     .await
@@ -35,7 +35,7 @@ async fn welcome_suggests_crash_and_closes_on_first_action() -> Result<()> {
 
 #[tokio::test]
 async fn welcome_shows_only_on_first_visit() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let with_hooks = bench.page("").await?;
         ensure!(!with_hooks.shows(&by("welcome")).await?);
         // Without hooks, this is the page that visitors get.
@@ -59,7 +59,7 @@ async fn welcome_shows_only_on_first_visit() -> Result<()> {
 
 #[tokio::test]
 async fn key_space_appears_with_second_region() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("&scheduler=on").await?;
         page.leader().await?;
         for key in ["apple", "pear"] {
@@ -77,14 +77,14 @@ async fn key_space_appears_with_second_region() -> Result<()> {
 
 #[tokio::test]
 async fn search_finds_and_runs_command() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("").await?;
         page.leader().await?;
         press(&page, "/").await?;
         page.fill(&by("search-text"), "crash s3").await?;
         page.find(&by("search-hit").with("hit", "crash")).await?;
         press(&page, ENTER).await?;
-        page.life(StoreId::new(3), &Life::Crashed).await?;
+        page.wait_for_state(StoreId::new(3), &Life::Crashed).await?;
         gone(&page, "search").await
     })
     .await
@@ -92,7 +92,7 @@ async fn search_finds_and_runs_command() -> Result<()> {
 
 #[tokio::test]
 async fn error_pasted_into_search_opens_finder() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("").await?;
         page.click(&by("search-open")).await?;
         page.find(&by("search-text")).await?;
@@ -112,7 +112,7 @@ async fn error_pasted_into_search_opens_finder() -> Result<()> {
 
 #[tokio::test]
 async fn new_cluster_keeps_old_one() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;
         page.put("old", "1").await?;
@@ -137,7 +137,7 @@ async fn new_cluster_keeps_old_one() -> Result<()> {
 
 #[tokio::test]
 async fn repeated_campaigns_collapse_into_one_linked_event() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("").await?;
         let leader = page.leader().await?.id;
         let frame = page.frame().await?;
@@ -150,7 +150,7 @@ async fn repeated_campaigns_collapse_into_one_linked_event() -> Result<()> {
         let lines = by("fact")
             .with("store", &number)
             .with("fact", "role-changed");
-        until("a line tells of three campaigns", PATIENCE, || async {
+        until("a line tells of three campaigns", TIMEOUT, || async {
             #[derive(serde::Deserialize)]
             struct Line {
                 count: String,

@@ -3,7 +3,7 @@
 
 use anyhow::{Result, ensure};
 use protocol::Run;
-use tests::harness::{Bench, PATIENCE, Page, Selector, StoredRow, beside, by, until};
+use tests::harness::{Fixture, Page, Selector, StoredRow, TIMEOUT, by, run_parallel, until};
 use types::frame::{Frame, Life};
 use types::id::StoreId;
 use types::time::ClockRate;
@@ -19,7 +19,7 @@ use crate::rows::{
 const FAST: Run = Run::Speed(3_000);
 
 /// Opens the page with several regions, in fast virtual time.
-async fn open(bench: &Bench, more: &str) -> Result<Page> {
+async fn open(bench: &Fixture, more: &str) -> Result<Page> {
     let page = bench.page(&format!("{MANY}{more}")).await?;
     page.run(FAST).await?;
     Ok(page)
@@ -110,23 +110,23 @@ async fn in_turn(on: On<'_>, (end, begin): (&str, &str), ways: [By; 6]) -> Resul
     let other = settled(on.1).await?;
     machine(on.1, other.id, end, second).await?;
     machine(on.1, one, begin, back).await?;
-    on.1.life(one, &Life::Up).await?;
+    on.1.wait_for_state(one, &Life::Up).await?;
     for store in members(on.1, &[one, other.id]).await? {
         later_term(on, store, other.term.get()).await?;
         written(on, store, &format!("{end}-1")).await?;
     }
     machine(on.1, other.id, begin, again).await?;
-    on.1.life(other.id, &Life::Up).await?;
+    on.1.wait_for_state(other.id, &Life::Up).await?;
     let leader = deposed(on, end, third).await?;
     written(on, other.id, &format!("{end}-2")).await?;
     machine(on.1, leader, begin, last).await?;
-    on.1.life(leader, &Life::Up).await?;
+    on.1.wait_for_state(leader, &Life::Up).await?;
     written(on, leader, &format!("{end}-3")).await
 }
 
 #[tokio::test]
 async fn crash_start_pause_and_resume_via_all_inputs() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = open(&bench, "").await?;
         let on = (&*bench, &page);
         let ways = |key, back| {
@@ -165,7 +165,7 @@ async fn stand_still(page: &Page) -> Result<()> {
         await painted();
         await painted();
         return document.getAnimations().some((one) => one.transitionProperty === 'transform');";
-    until("nothing moves any more", PATIENCE, || async {
+    until("nothing moves any more", TIMEOUT, || async {
         let moves: bool = page.task(body, &[]).await?;
         Ok((!moves).then_some(()))
     })
@@ -248,7 +248,7 @@ async fn healed(page: &Page, how: By) -> Result<()> {
 
 #[tokio::test]
 async fn partition_and_heal_via_all_inputs() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = open(&bench, "").await?;
         let on = (&*bench, &page);
         // The next partition separates another leader, which shows that the network was healed.
@@ -348,7 +348,7 @@ async fn is_seen(
     what: &str,
     is_it: fn(&StoredRow) -> bool,
 ) -> Result<bool> {
-    until(format!("{store} {what}"), PATIENCE, || async move {
+    until(format!("{store} {what}"), TIMEOUT, || async move {
         let rows = rows_of(on, store).await?;
         if rows.iter().any(is_it) {
             return Ok(Some(true));
@@ -484,7 +484,7 @@ async fn splits(on: On<'_>) -> Result<()> {
 
 #[tokio::test]
 async fn region_commands_via_all_inputs() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         // Small chunks, so that a snapshot takes a while.
         let page = open(&bench, "&snapshot_chunk_bytes=16").await?;
         let on = (&*bench, &page);
@@ -535,7 +535,7 @@ async fn stores_are_wiped(on: On<'_>) -> Result<()> {
         let store = store_without_peer(page).await?;
         let before = all(page).await?;
         machine(page, store, "crash", By::Menu).await?;
-        page.life(store, &Life::Crashed).await?;
+        page.wait_for_state(store, &Life::Crashed).await?;
         machine(page, store, "wipe", how).await?;
         confirm(page).await?;
         let replacement = newcomer(page, &before).await?;
@@ -587,7 +587,7 @@ async fn stores_come_and_are_used(on: On<'_>) -> Result<()> {
 async fn emptied(on: On<'_>, store: StoreId, other: StoreId, how: By) -> Result<()> {
     machine(on.1, store, "empty", how).await?;
     says_peer(on, other, store, false).await?;
-    on.1.frame_within("the store holds nothing", 3 * PATIENCE, |frame| {
+    on.1.frame_within("the store holds nothing", 3 * TIMEOUT, |frame| {
         let mut stores = frame.stores.iter();
         let emptied = stores.find(|candidate| candidate.id == store)?;
         (emptied.regions == 0).then_some(())
@@ -646,7 +646,7 @@ async fn resets(on: On<'_>) -> Result<()> {
 
 #[tokio::test]
 async fn add_wipe_and_balance_stores_via_all_inputs() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = open(&bench, "").await?;
         let on = (&*bench, &page);
         settled(&page).await?;
@@ -666,7 +666,7 @@ async fn add_wipe_and_balance_stores_via_all_inputs() -> Result<()> {
 
 #[tokio::test]
 async fn remove_stores_and_reset_via_button_and_menu() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = open(&bench, "").await?;
         let on = (&*bench, &page);
         settled(&page).await?;
@@ -687,7 +687,7 @@ async fn pass(page: &Page, ms: u64) -> Result<()> {
 
 #[tokio::test]
 async fn isolated_scheduler_defers_requests_without_blocking_cluster() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = open(&bench, "").await?;
         let on = (&*bench, &page);
         settled(&page).await?;

@@ -51,7 +51,7 @@ impl Group {
     ) {
         let broken = Broken::CommitBeyondLog { commit, last };
         if claim.source == Source::Core {
-            self.alone(broken, seen);
+            self.report_single(broken, seen);
             return;
         }
         if self.is_traced {
@@ -94,8 +94,8 @@ impl Group {
         };
         let is_same = |state: &ServerState| {
             state.applied <= state.commit
-                && state.log.is_told()
-                && claim.log.is_told()
+                && state.log.is_known()
+                && claim.log.is_known()
                 && state.log.first() == claim.log.first()
         };
         if before.is_some_and(is_same) && claim.last >= claim.applied {
@@ -116,7 +116,7 @@ fn have_common_term(before: &Log, now: &Log) -> bool {
 /// relative to a snapshot.
 fn is_renumbered(state: &ServerState, claim: &Claim<'_>) -> bool {
     let (before, now) = (&state.log, &claim.log);
-    if claim.source != Source::State || !before.is_told() || !now.is_told() {
+    if claim.source != Source::State || !before.is_known() || !now.is_known() {
         return false;
     }
     let fell = |from: Option<u64>, to: Option<u64>| from?.checked_sub(to?).filter(|by| *by > 0);

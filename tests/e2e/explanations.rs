@@ -2,7 +2,7 @@
 //! where a run with a bug diverges. Also covers simulated clusters.
 
 use anyhow::{Context as _, Result, ensure};
-use tests::harness::{PATIENCE, Page, beside, by, until};
+use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
 use types::{
     frame::{Frame, Life},
     store::Command,
@@ -12,7 +12,7 @@ use crate::rows::{press, select};
 
 async fn reasons(page: &Page, wanted: &[&str]) -> Result<()> {
     let what = format!("the reasons contain {wanted:?}");
-    until(what, PATIENCE, || async {
+    until(what, TIMEOUT, || async {
         let told = page.text(&by("why-reasons")).await.unwrap_or_default();
         let has_all = wanted.iter().all(|part| told.contains(part));
         Ok(has_all.then_some(()))
@@ -22,7 +22,7 @@ async fn reasons(page: &Page, wanted: &[&str]) -> Result<()> {
 
 #[tokio::test]
 async fn page_explains_finished_and_pending_writes() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("&stores=3&replicas=3").await?;
         let leader = page.leader().await?.id;
         page.put("colour", "red").await?;
@@ -34,7 +34,7 @@ async fn page_explains_finished_and_pending_writes() -> Result<()> {
         let others = page.frame().await?.stores;
         for store in others.iter().filter(|store| store.id != leader) {
             page.crash(store.id).await?;
-            page.life(store.id, &Life::Crashed).await?;
+            page.wait_for_state(store.id, &Life::Crashed).await?;
         }
         page.submit(Command::put("colour", "blue"), None).await?;
         // The newest operation comes first.
@@ -53,11 +53,11 @@ async fn page_explains_finished_and_pending_writes() -> Result<()> {
 
 #[tokio::test]
 async fn vote_and_disabled_command_link_to_causing_crash() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("&stores=3&replicas=3").await?;
         let first = page.leader().await?.id;
         page.crash(first).await?;
-        page.life(first, &Life::Crashed).await?;
+        page.wait_for_state(first, &Life::Crashed).await?;
         let second = page.leader().await?.id;
         let stores = page.frame().await?.stores.into_iter().map(|store| store.id);
         let mut others = stores.filter(|id| ![first, second].contains(id));
@@ -78,7 +78,7 @@ async fn vote_and_disabled_command_link_to_causing_crash() -> Result<()> {
 
 #[tokio::test]
 async fn buggy_run_is_compared_with_correct_run() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         // The user's own cluster has no leader yet.
         let page = bench
             .page("&bug=vote_given_before_it_is_durable&paused=1")
@@ -98,7 +98,7 @@ async fn buggy_run_is_compared_with_correct_run() -> Result<()> {
 
 #[tokio::test]
 async fn simulated_cluster_continues_on_real_disks() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let page = bench.page("&stores=3&replicas=3").await?;
         let leader = page.leader().await?.id;
         page.put("colour", "red").await?;
@@ -106,7 +106,7 @@ async fn simulated_cluster_continues_on_real_disks() -> Result<()> {
         page.crash(leader).await?;
         page.leader().await?;
         page.start(leader).await?;
-        page.life(leader, &Life::Up).await?;
+        page.wait_for_state(leader, &Life::Up).await?;
         press(&page, "/").await?;
         page.fill(&by("search-text"), "real disks").await?;
         page.click(&by("search-hit").with("hit", "real-disks"))

@@ -7,7 +7,7 @@ use std::process::Stdio;
 use anyhow::{Context, Result, bail, ensure};
 use lab_protocol::{FromLab, StageRequest, ToLab};
 use protocol::{FromConductor, Goal, OtherRun, ReplayJob, ReplayResult, ToConductor};
-use tests::harness::{Dot, PATIENCE, Page, beside, by, until};
+use tests::harness::{Dot, Page, TIMEOUT, by, run_parallel, until};
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
     process::{Child, ChildStdin, ChildStdout, Command},
@@ -217,7 +217,7 @@ async fn goes_on_from_a_test(stage: &mut Stage, program: &Path, folder: &Path) -
 
 #[tokio::test]
 async fn interactive_session_is_deterministic() -> Result<()> {
-    beside(|_| async {
+    run_parallel(|_| async {
         let folder = tempfile::tempdir()?;
         let program = build(folder.path(), None).await?;
         let mut stage = Stage::open(&program).await?;
@@ -240,7 +240,7 @@ async fn hold_and_release(page: &Page) -> Result<()> {
     page.click(&play).await?;
     page.data_is(&play, "running", "false").await?;
     // Heartbeats are sent together, so an extra step is harmless.
-    until("a message is on its way", PATIENCE, || async {
+    until("a message is on its way", TIMEOUT, || async {
         page.click(&by("past-forward")).await?;
         Ok((!page.dots().await?.is_empty()).then_some(()))
     })
@@ -258,7 +258,7 @@ async fn hold_and_release(page: &Page) -> Result<()> {
         const { x, y, width, height } = pill.getBoundingClientRect();
         const top = document.elementFromPoint(x + width / 2, y + height / 2);
         return pill.closest('[data-testid=message]').contains(top);";
-    until("the held message is on top", PATIENCE, || async {
+    until("the held message is on top", TIMEOUT, || async {
         let is_on_top: bool = page
             .task(is_on_top, &[serde_json::json!(pill.to_string())])
             .await?;
@@ -270,7 +270,7 @@ async fn hold_and_release(page: &Page) -> Result<()> {
     .await?;
     page.press_on(&pill).await?;
     page.click(&by("menu-release")).await?;
-    until("no message is held", PATIENCE, || async {
+    until("no message is held", TIMEOUT, || async {
         Ok(page.data::<Dot>(&held).await?.is_empty().then_some(()))
     })
     .await
@@ -278,7 +278,7 @@ async fn hold_and_release(page: &Page) -> Result<()> {
 
 #[tokio::test]
 async fn servers_without_test_can_be_crashed_on_stage() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let folder = tempfile::tempdir()?;
         let program = build(folder.path(), None).await?;
         let page = bench.page("&own_raft=1").await?;
@@ -308,7 +308,7 @@ async fn servers_without_test_can_be_crashed_on_stage() -> Result<()> {
 
 #[tokio::test]
 async fn violation_stops_interactive_servers() -> Result<()> {
-    beside(|_| async {
+    run_parallel(|_| async {
         let folder = tempfile::tempdir()?;
         let program = build(folder.path(), Some(NO_STEP_DOWN)).await?;
         let mut stage = Stage::open(&program).await?;

@@ -5,7 +5,7 @@ use trace::ServerState;
 use crate::claim::Claim;
 use crate::place::Place;
 
-use super::progress::Sighting;
+use super::progress::LineStamp;
 
 /// Maximum changes kept per group. Until there is a finding, the older half is evicted when full.
 const CHANGES_MAX: usize = 1_000;
@@ -18,7 +18,7 @@ pub(crate) struct StateChange {
     pub(crate) server: usize,
     /// The incarnation number.
     pub(crate) incarnation: u32,
-    pub(crate) at: Sighting,
+    pub(crate) at: LineStamp,
     /// The last known state. Its vote is an index in the group, which may refer to a placeholder
     /// for "no vote".
     pub(crate) state: ServerState,
@@ -126,7 +126,7 @@ fn merge(known: &mut ServerState, term: u64, vote: Option<usize>, claim: &Claim<
     };
     let last = claim.log.last;
     let is_known = || known.last == Some(last) && terms().eq(known.log.terms.iter().copied());
-    let has_new_log = claim.log.is_told() && !is_known();
+    let has_new_log = claim.log.is_known() && !is_known();
     state.last = has_new_log.then_some(last);
     if has_new_log {
         (state.log.terms, state.log.last) = (terms().collect(), last);
@@ -146,7 +146,7 @@ pub(crate) enum Axis {
 
 impl Axis {
     /// Returns a line's time in microseconds. Without timestamps, each line counts as 1 ms.
-    pub(crate) fn us(self, line: Sighting) -> u64 {
+    pub(crate) fn us(self, line: LineStamp) -> u64 {
         match self {
             Self::Time => line.us.unwrap_or_default(),
             Self::Lines => u64::from(line.place.line) * 1_000,

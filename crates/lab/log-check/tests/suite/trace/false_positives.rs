@@ -1,6 +1,6 @@
 //! False positive tests: every trace here can come from a correct implementation.
 
-use super::support::{Trace, cluster, judge};
+use super::support::{Trace, check_trace, cluster};
 
 /// Returns a trace in which S0 is leader of term 1 and two entries are committed.
 fn working() -> Trace {
@@ -27,7 +27,7 @@ fn allows_correct_run_with_crashes() {
             trace.apply(id, index, 100 + index as u64);
         }
     }
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 #[test]
@@ -37,26 +37,26 @@ fn allows_stopped_server_to_keep_running() {
     trace.restart(1, |_| {});
     // The old incarnation's goroutines are still running and start an election.
     let new = std::mem::replace(&mut trace.servers[1], old);
-    trace.stand(1);
+    trace.campaign(1);
     trace.apply(1, 7, 1);
     trace.servers[1] = new;
     trace.wait(10).append(0, 1);
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 #[test]
 fn allows_losing_unacknowledged_state_in_crash() {
     let mut trace = working();
-    trace.stand(2);
+    trace.campaign(2);
     trace.restart(2, |server| (server.term, server.vote) = (1, 0));
     // A response that was never delivered is not binding either.
-    trace.stand(0);
+    trace.campaign(0);
     trace.ask_only(0, 1);
     trace.set(1, ("raft.go:187", "RequestVote"), |server| {
         (server.term, server.vote) = (2, 0);
     });
     trace.restart(1, |server| (server.term, server.vote) = (1, 0));
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 #[test]
@@ -68,13 +68,13 @@ fn allows_vote_cleared_before_crash() {
     });
     trace.answer(rpc, "\"Term\":1,\"Success\":true");
     trace.restart(1, |_| {});
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 #[test]
 fn allows_vote_cleared_while_response_in_flight() {
     let mut trace = cluster(3);
-    trace.stand(0);
+    trace.campaign(0);
     let late = trace.ask_only(0, 1);
     trace.set(1, ("raft.go:187", "RequestVote"), |server| {
         (server.term, server.vote) = (1, 0);
@@ -90,15 +90,15 @@ fn allows_vote_cleared_while_response_in_flight() {
     let reply = "\"reply\":{\"Term\":1,\"VoteGranted\":true}";
     trace.line(&format!("\"rpc\":{late},\"is\":\"back\",{reply}"));
     trace.restart(1, |_| {});
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 #[test]
 fn allows_heartbeat_to_store_leader_as_vote() {
     let mut trace = cluster(5);
-    trace.stand(4);
+    trace.campaign(4);
     trace.ask(4, 3, true);
-    trace.stand(0);
+    trace.campaign(0);
     trace.ask(0, 3, false);
     trace.ask(0, 1, true);
     trace.ask(0, 2, true);
@@ -110,14 +110,14 @@ fn allows_heartbeat_to_store_leader_as_vote() {
     });
     trace.answer(rpc, "\"Term\":1,\"Success\":true");
     trace.wait(10);
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 #[test]
 fn ignores_partial_state_updates() {
     // Without a lock, raftkit observes the new term with the old role.
     let mut trace = working();
-    trace.stand(1);
+    trace.campaign(1);
     trace.ask(1, 2, true);
     trace.set(0, ("raft.go:180", "RequestVote"), |server| server.term = 2);
     trace.set(0, ("raft.go:181", "RequestVote"), |server| {
@@ -128,7 +128,7 @@ fn ignores_partial_state_updates() {
     trace.append(1, 2);
     // The vote is updated before the term.
     trace.wait(10);
-    trace.stand(0);
+    trace.campaign(0);
     let rpc = trace.ask_only(0, 2);
     trace.set(2, ("raft.go:187", "RequestVote"), |server| server.vote = 0);
     trace.set(2, ("raft.go:188", "RequestVote"), |server| server.term = 3);
@@ -141,7 +141,7 @@ fn ignores_partial_state_updates() {
     trace.set(2, ("raft.go:251", "AppendEntries"), |server| {
         server.log = vec![1, 1];
     });
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 #[test]
@@ -166,7 +166,7 @@ fn allows_one_based_vote_encoding() {
         trace.append_only(candidate, voter, 0);
         trace.wait(10);
     }
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 #[test]
@@ -191,20 +191,20 @@ fn delayed_request_does_not_imply_self_vote() {
     trace.win(1);
     trace.append(1, 0);
     trace.wait(10);
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 #[test]
 fn allows_lost_vote_if_voting_only_in_new_terms() {
     let mut trace = cluster(3);
-    trace.stand(0);
+    trace.campaign(0);
     trace.ask(0, 1, true);
     let life = trace.servers[1].life;
     trace.line(&format!(
         "\"saved\":1,\"life\":{life},\"term\":1,\"vote\":0,\"last\":0,\"of\":0"
     ));
     trace.restart(1, |server| server.vote = -1);
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 #[test]
@@ -221,7 +221,7 @@ fn allows_counting_stale_snapshot_response() {
         \"at\":\"raft.go:320\",\"in\":\"sendSnapshot\""
     ));
     trace.wait(10);
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 #[test]
@@ -235,13 +235,13 @@ fn allows_stale_match_index_within_snapshot() {
     trace.line(&format!(
         "\"counted\":1,\"of\":1,\"by\":0,\"life\":{life},\"term\":2,\"match\":1"
     ));
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 #[test]
 fn allows_voter_term_change_before_response_arrives() {
     let mut trace = cluster(5);
-    trace.stand(4);
+    trace.campaign(4);
     trace.ask(4, 0, true);
     let late = trace.ask_only(4, 3);
     trace.set(3, ("raft.go:442", "RequestVote"), |server| {
@@ -255,14 +255,14 @@ fn allows_voter_term_change_before_response_arrives() {
     trace.win(4);
     trace.append_only(4, 0, 0);
     trace.wait(10);
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 #[test]
 fn allows_rejected_candidate_in_vote_field() {
     let mut trace = cluster(5);
-    trace.stand(0);
-    trace.stand(1);
+    trace.campaign(0);
+    trace.campaign(1);
     let rpc = trace.ask_only(0, 3);
     trace.set(3, ("raft.go:187", "RequestVote"), |server| {
         (server.term, server.vote) = (1, 0);
@@ -272,7 +272,7 @@ fn allows_rejected_candidate_in_vote_field() {
     trace.set(3, ("raft.go:187", "RequestVote"), |server| server.vote = 1);
     trace.answer(rpc, "\"Term\":1,\"VoteGranted\":false");
     trace.wait(10);
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 #[test]
@@ -288,10 +288,10 @@ fn ignores_unconfirmed_log_indexes() {
         server.log = vec![1, 1, 2, 2];
     });
     trace.wait(10);
-    trace.accuses_nobody();
+    trace.assert_no_violation();
     trace.line("\"shift\":1,\"snapshots\":1");
     trace.wait(10);
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 #[test]
@@ -306,7 +306,7 @@ fn groups_and_tests_are_checked_separately() {
         line.replacen(',', ",\"group\":1,", 1)
     });
     let mixed: Vec<String> = one.lines().iter().cloned().chain(renamed).collect();
-    assert_eq!(judge(&mixed).broken, None);
+    assert_eq!(check_trace(&mixed).broken, None);
     let next = ["=== RUN   TestReElection2A".to_owned()];
     let tests = one
         .lines()
@@ -314,7 +314,7 @@ fn groups_and_tests_are_checked_separately() {
         .chain(&next)
         .chain(other.lines())
         .cloned();
-    assert_eq!(judge(&tests.collect::<Vec<_>>()).broken, None);
+    assert_eq!(check_trace(&tests.collect::<Vec<_>>()).broken, None);
 }
 
 #[test]
@@ -326,7 +326,7 @@ fn delayed_log_states_disable_quorum_check() {
     trace.set(1, ("raft.go:700", "applier"), |server| server.log.push(1));
     trace.commit(0, 3);
     trace.wait(10);
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 #[test]
@@ -339,7 +339,7 @@ fn allows_apply_under_lock_that_commits() {
     trace.apply(0, 3, 102);
     trace.commit(0, 3);
     trace.wait(10);
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 #[test]
@@ -365,7 +365,7 @@ fn allows_snapshot_to_skip_entries() {
     trace.apply(2, 4, 103);
     trace.restart(2, |_| {});
     trace.apply(2, 4, 103);
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 #[test]
@@ -377,7 +377,7 @@ fn allows_custom_snapshot_apply_message() {
     let mut without = trace.clone();
     trace.line("\"apply\":2,\"life\":3,\"is\":{\"CommandValid\":false}");
     trace.apply(2, 4, 103);
-    trace.accuses_nobody();
+    trace.assert_no_violation();
     without.apply(2, 4, 103);
     assert!(without.broken().is_some());
 }
@@ -394,7 +394,7 @@ fn allows_snapshot_relative_commit_index() {
         (server.snapshot, server.commit) = (3, 1);
     });
     trace.wait(10).append(0, 2);
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 #[test]
@@ -403,13 +403,13 @@ fn allows_leader_to_resume_after_restart() {
     trace.restart(0, |server| server.leads = true);
     trace.append(0, 1);
     trace.append(0, 2);
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 #[test]
 fn allows_delayed_message_from_former_leader() {
     let mut trace = working();
-    trace.stand(1);
+    trace.campaign(1);
     trace.ask(1, 2, true);
     // raftkit cannot always read the role, so S1 is never reported as leader.
     let server = &trace.servers[1];
@@ -423,7 +423,7 @@ fn allows_delayed_message_from_former_leader() {
     let late = "\"Term\":2,\"LeaderId\":1,\"PrevLogIndex\":2,\"Entries\":[]";
     trace.send((1, 2), "AppendEntries", late);
     trace.wait(10).replicate(0, &[1, 2]);
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 #[test]
@@ -440,11 +440,11 @@ fn allows_inferred_commit_index_at_old_term_entry() {
     // The leader commits both entries at once, and its service receives them one at a time.
     trace.commit(1, 1);
     trace.wait(1).commit(1, 2);
-    trace.accuses_nobody();
+    trace.assert_no_violation();
     // raftkit corrects the index after learning where a snapshot ends.
     trace.wait(1).commit(1, 1);
     trace.wait(1).command(1);
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 #[test]
@@ -459,7 +459,7 @@ fn unreadable_log_invalidates_previous_log() {
     ));
     (trace.servers[1].term, trace.servers[1].log) = (3, vec![1, 1, 2]);
     trace.ask(1, 0, true);
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 #[test]
@@ -471,16 +471,19 @@ fn allows_resuming_from_persisted_applied_index() {
     trace.line(r#""start":1,"life":9,"of":3"#);
     trace.line(r#""id":1,"life":9,"term":1,"commit":2,"applied":1,"last":2,"log":[[1,1]]"#);
     trace.wait(10).apply(1, 2, 102);
-    trace.accuses_nobody();
+    trace.assert_no_violation();
     // In newer testers, the service loses its state on restart.
     trace.print("apply error: server 1 apply out of order, expected index 1, got 2");
-    assert_eq!(trace.story().0, "S1 applies entry 2 but skips entry 1");
+    assert_eq!(
+        trace.explanation().0,
+        "S1 applies entry 2 but skips entry 1"
+    );
 }
 
 #[test]
 fn allows_timer_reset_for_chosen_candidate() {
     let mut trace = cluster(3);
-    trace.stand(1);
+    trace.campaign(1);
     trace.ask(1, 2, true);
     let again = trace.ask_only(1, 2);
     let life = trace.servers[2].life;
@@ -488,7 +491,7 @@ fn allows_timer_reset_for_chosen_candidate() {
         "\"timer\":2,\"life\":{life},\"at\":\"raft.go:142\",\"in\":\"RequestVote\""
     ));
     trace.answer(again, "\"Term\":1,\"VoteGranted\":false");
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 #[test]
@@ -502,13 +505,13 @@ fn allows_old_term_commit_if_on_all_servers() {
     trace.commit(1, 1);
     trace.command(1);
     trace.wait(10).append(1, 2);
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 #[test]
 fn pre_vote_is_not_a_self_vote() {
     let mut trace = cluster(3);
-    trace.stand(1);
+    trace.campaign(1);
     // The handler delegates to an event loop, so S0 appears to set this vote on its own.
     let request = trace.ask_only(1, 0);
     trace.set(0, ("raft.go:293", "loop"), |server| {
@@ -518,21 +521,21 @@ fn pre_vote_is_not_a_self_vote() {
     for to in [1, 2] {
         trace.send((0, to), "RequestVote", "\"Term\":1,\"PreVote\":true");
     }
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 #[test]
 fn request_without_term_uses_term_of_vote() {
     let mut trace = cluster(3);
-    trace.stand(1);
+    trace.campaign(1);
     let request = trace.send((1, 0), "RequestVote", "\"Epoch\":1");
     trace.set(0, ("raft.go:187", "RequestVote"), |server| {
         (server.term, server.vote) = (1, 1);
     });
-    trace.stand(0);
+    trace.campaign(0);
     trace.ask_only(0, 2);
     trace.answer(request, "\"VoteGranted\":true");
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 #[test]
@@ -543,7 +546,7 @@ fn ignores_tester_index_from_previous_incarnation() {
     trace.restart(1, |_| {});
     trace.apply(1, 1, 101);
     trace.print("apply error: server 1 apply out of order, expected index 3, got 1");
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 #[test]
@@ -555,24 +558,24 @@ fn allows_old_leader_to_overwrite_later_commit() {
     trace.append(1, 0);
     trace.elect(4, &[2, 3]);
     trace.command(4);
-    trace.stand(0);
+    trace.campaign(0);
     trace.elect(0, &[2, 3]);
     trace.replicate(0, &[2, 3]);
     trace.append(4, 1);
-    trace.wait(5).accuses_nobody();
+    trace.wait(5).assert_no_violation();
 }
 
 #[test]
 fn restarted_leader_in_vote_field_is_not_a_vote() {
     let mut trace = cluster(3);
-    trace.stand(2);
+    trace.campaign(2);
     trace.ask_only(2, 0);
     trace.elect(0, &[1]);
     let lost = trace.ask_only(0, 2);
     trace.line(&format!(r#""rpc":{lost},"is":"lost""#));
     trace.restart(0, |_| {});
     trace.set(2, ("raft.go:240", "AppendEntries"), |it| it.vote = 0);
-    trace.wait(5).accuses_nobody();
+    trace.wait(5).assert_no_violation();
 }
 
 #[test]
@@ -581,7 +584,7 @@ fn delayed_vote_request_ignores_newer_log() {
     trace.command(0);
     trace.append(0, 1);
     trace.append(0, 2);
-    trace.stand(2);
+    trace.campaign(2);
     trace.set(2, ("raft.go:240", "AppendEntries"), |it| {
         it.term = 3;
         it.log.truncate(2);
@@ -592,7 +595,7 @@ fn delayed_vote_request_ignores_newer_log() {
         (it.term, it.vote) = (2, 2);
     });
     trace.answer(rpc, r#""Term":2,"VoteGranted":true"#);
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }
 
 #[test]
@@ -607,5 +610,5 @@ fn truncation_is_not_an_unpersisted_entry() {
     let rpc = trace.append_only(0, 1, 2);
     trace.set(1, ("raft.go:94", "AppendEntries"), |it| it.log.truncate(2));
     trace.answer(rpc, r#""Term":1,"Success":true"#);
-    trace.accuses_nobody();
+    trace.assert_no_violation();
 }

@@ -52,7 +52,7 @@ impl Group {
         if let Some(before) = before.filter(|_| is_new && self.is_traced) {
             self.committed_lost(term, before, claim, seen);
         }
-        if is_new && claim.log.is_told() {
+        if is_new && claim.log.is_known() {
             self.counts.logs += 1;
             for run in claim.log.runs(u64::MAX) {
                 self.term_begins(run, seen);
@@ -103,7 +103,7 @@ impl Group {
                 false => (run.from, first),
             };
             let term = run.term;
-            self.together(Broken::TermBeginsTwice { term, at }, earlier, seen);
+            self.report_pair(Broken::TermBeginsTwice { term, at }, earlier, seen);
         }
     }
 
@@ -124,7 +124,7 @@ impl Group {
                         true => Broken::CommittedReplaced { index, terms },
                         false => Broken::CommittedTwice { index, terms },
                     };
-                    self.together(broken, known.seen, seen);
+                    self.report_pair(broken, known.seen, seen);
                     return;
                 }
                 next = known.to + 1;
@@ -185,10 +185,10 @@ impl Group {
         if before.commit >= Some(index) {
             self.transition(Broken::CommittedLost { index }, seen);
         } else if committed.server == seen.server {
-            self.together(Broken::CommittedLost { index }, committed, seen);
+            self.report_pair(Broken::CommittedLost { index }, committed, seen);
         } else {
             let by = committed.server;
-            self.together(Broken::OthersCommittedLost { index, by }, committed, seen);
+            self.report_pair(Broken::OthersCommittedLost { index, by }, committed, seen);
         }
     }
 
@@ -231,7 +231,7 @@ impl Group {
                 leader: seen.server,
                 before: known.seen.server,
             };
-            self.together(broken, known.seen, seen);
+            self.report_pair(broken, known.seen, seen);
         }
     }
 
@@ -269,7 +269,7 @@ impl Group {
     fn applied_data(&mut self, applied: u64, sum: u64, seen: LogLine) {
         match self.sums.get(&applied).copied() {
             Some((other, first)) if other != sum => {
-                self.together(Broken::DataDiffer { applied }, first, seen);
+                self.report_pair(Broken::DataDiffer { applied }, first, seen);
             }
             Some(_) => {}
             None => {

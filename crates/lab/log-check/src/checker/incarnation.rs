@@ -5,7 +5,7 @@ use trace::ServerState;
 
 use crate::claim::{Claim, Source};
 
-use super::{Doubt, Group, Server};
+use super::{Ambiguity, Group, Server};
 
 /// A previous incarnation of a server, which may keep logging for a while.
 #[derive(Debug)]
@@ -27,7 +27,7 @@ impl OldIncarnation {
     /// Whether this incarnation still receives messages. Tests disconnect stopped servers, so it
     /// must then be a server with the same name in another group. `is_other` is true if the line
     /// reports a vote for another server.
-    pub(crate) fn hears(&mut self, claim: &Claim<'_>, is_other: bool) -> bool {
+    pub(crate) fn still_receives(&mut self, claim: &Claim<'_>, is_other: bool) -> bool {
         let is_more = |new: Option<u64>, old| new.zip(old).is_some_and(|(new, old)| new > old);
         let grows = is_more(claim.last, self.last) && claim.leads == Some(false);
         let leads = claim.term.filter(|_| claim.leads == Some(true));
@@ -81,8 +81,8 @@ impl Group {
         }
         if let Some(nth) = server.old.iter().position(|old| *old.name == *incarnation) {
             let is_other = self.is_vote_for_another(id, claim);
-            if self.servers[id].old[nth].hears(claim, is_other) {
-                self.doubt.get_or_insert(Doubt::SameName { server: id });
+            if self.servers[id].old[nth].still_receives(claim, is_other) {
+                self.doubt.get_or_insert(Ambiguity::SameName { server: id });
             }
             return false;
         }
@@ -128,7 +128,7 @@ impl Group {
 /// Whether the server has no entries yet. The initial term and index are not always 0.
 fn is_first(claim: &Claim<'_>) -> bool {
     let first = claim.log.first();
-    let is_empty = claim.log.is_told() && claim.last == Some(first);
+    let is_empty = claim.log.is_known() && claim.last == Some(first);
     claim.term == Some(0) || is_empty && claim.commit <= Some(first)
 }
 

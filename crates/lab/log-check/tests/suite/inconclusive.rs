@@ -23,7 +23,7 @@ const SOUND: &str = r#"
 "#;
 
 /// Asserts that a report is inconclusive and recommends raftkit.
-fn leads_to_the_kit(report: &Report) {
+fn assert_inconclusive(report: &Report) {
     assert_eq!(report.proof, None);
     let is_unclear = matches!(report.verdict, Verdict::Unclear | Verdict::Nothing);
     assert!(is_unclear, "{report:?}");
@@ -35,7 +35,7 @@ fn leads_to_the_kit(report: &Report) {
     );
 }
 
-fn not_judged(report: &Report) -> Vec<String> {
+fn unchecked(report: &Report) -> Vec<String> {
     let mut sections = report.sections.iter();
     let section = sections.find(|section| en(&section.title) == "Not checked");
     section
@@ -47,7 +47,7 @@ fn not_judged(report: &Report) -> Vec<String> {
 fn free_text_recommends_raftkit() {
     let report = report(&lines(FREE_TEXT));
     assert_eq!(report.verdict, Verdict::Nothing);
-    leads_to_the_kit(&report);
+    assert_inconclusive(&report);
     // The tester's error line is still extracted for the symptom finder.
     let reason = report.reason.expect("the tester says why");
     assert_eq!(reason, "config.go:400: term 2 has 2 (>1) leaders");
@@ -91,7 +91,7 @@ fn failed_test_makes_log_inconclusive() {
     ] {
         let report = report(&format!("{}{end}\n", lines(SOUND)));
         assert_eq!(report.verdict, Verdict::Unclear, "{end}");
-        leads_to_the_kit(&report);
+        assert_inconclusive(&report);
     }
 }
 
@@ -104,8 +104,8 @@ const NO_VOTES: &str = r#"
 #[test]
 fn two_leaders_without_votes_need_single_group_test() {
     let open = report(&lines(NO_VOTES));
-    leads_to_the_kit(&open);
-    let doubts = not_judged(&open);
+    assert_inconclusive(&open);
+    let doubts = unchecked(&open);
     assert!(
         doubts[0].contains("S0 and S1 are both leaders in term 2"),
         "{doubts:?}"
@@ -113,7 +113,7 @@ fn two_leaders_without_votes_need_single_group_test() {
     let lab = "Test (3A): initial election ...\n".to_owned() + &lines(NO_VOTES);
     assert_eq!(broken(&lab), Some(("R1", vec![2, 3])));
     let failed = lines(NO_VOTES) + "--- FAIL: TestInitialElection3A (5.01s)\n";
-    leads_to_the_kit(&report(&failed));
+    assert_inconclusive(&report(&failed));
 }
 
 #[test]
@@ -130,7 +130,7 @@ fn unlabeled_tinykv_regions_are_not_a_violation() {
     );
     let report = report(&log);
     assert_eq!(report.proof, None);
-    leads_to_the_kit(&report);
+    assert_inconclusive(&report);
     let of_first = |line: &str| line.contains("\"id\":1") || line.contains("\"id\":2");
     let named = log.lines().map(|line| {
         let region = if of_first(line) { 1 } else { 2 };
@@ -143,8 +143,8 @@ fn unlabeled_tinykv_regions_are_not_a_violation() {
 #[test]
 fn multi_group_tests_are_not_checked() {
     let report = report(&("Test: static shards ...\n".to_owned() + &lines(SOUND)));
-    leads_to_the_kit(&report);
-    assert!(not_judged(&report)[0].contains("several Raft groups"));
+    assert_inconclusive(&report);
+    assert!(unchecked(&report)[0].contains("several Raft groups"));
 }
 
 #[test]
@@ -176,8 +176,8 @@ fn parallel_tests_are_not_checked() {
         "Test (3A): initial election ...\nTest (3A): initial election ...\n",
     ] {
         let report = report(&format!("{begin}{lines}\n"));
-        leads_to_the_kit(&report);
-        assert!(not_judged(&report)[0].contains("two tests"), "{begin}");
+        assert_inconclusive(&report);
+        assert!(unchecked(&report)[0].contains("two tests"), "{begin}");
     }
 }
 
@@ -187,7 +187,7 @@ fn reports_lines_without_incarnation() {
         .replace("\"life\":\"a\",", "")
         .replace("\"life\":\"b\",", "");
     let report = report(&log);
-    leads_to_the_kit(&report);
+    assert_inconclusive(&report);
     let remarks = report.sections.last().expect("remarks");
     assert_eq!(
         remarks.lines.iter().map(en).collect::<Vec<_>>(),
@@ -219,13 +219,13 @@ fn skipped_test_is_not_listed_as_passed() {
 fn tests_beyond_the_limit_make_the_log_inconclusive() {
     let passed: String = (0..500).map(|nth| test_run(nth, "PASS")).collect();
     assert_eq!(report(&passed).verdict, Verdict::Sound);
-    leads_to_the_kit(&report(&(passed + &test_run(500, "FAIL"))));
+    assert_inconclusive(&report(&(passed + &test_run(500, "FAIL"))));
 }
 
 #[test]
 fn unchecked_test_makes_the_log_inconclusive() {
     let shards = "Test: static shards ...\n".to_owned() + &lines(SOUND);
-    leads_to_the_kit(&report(&(test_run(0, "PASS") + &shards)));
+    assert_inconclusive(&report(&(test_run(0, "PASS") + &shards)));
 }
 
 #[test]
@@ -236,5 +236,5 @@ fn unread_files_make_the_log_inconclusive() {
             check.read(test_run(nth, "PASS").as_bytes());
         }
     }
-    leads_to_the_kit(&check.report(&mut |_| Vec::new()));
+    assert_inconclusive(&check.report(&mut |_| Vec::new()));
 }

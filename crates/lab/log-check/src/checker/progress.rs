@@ -7,13 +7,13 @@ use crate::place::Place;
 
 /// The position and timestamp of a log line.
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct Sighting {
+pub(crate) struct LineStamp {
     /// Timestamp in microseconds, or `None` if the line has none.
     pub(crate) us: Option<u64>,
     pub(crate) place: Place,
 }
 
-impl Sighting {
+impl LineStamp {
     /// Returns the microseconds elapsed since `earlier`.
     pub(crate) fn since(self, earlier: Self) -> Option<u64> {
         self.us?.checked_sub(earlier.us?)
@@ -24,11 +24,11 @@ impl Sighting {
 #[derive(Debug, Default)]
 pub(crate) struct Progress {
     /// The highest commit index, and when it was first seen.
-    pub(crate) commit: Option<(u64, Sighting)>,
+    pub(crate) commit: Option<(u64, LineStamp)>,
     /// When a leader was last seen.
-    pub(crate) led: Option<Sighting>,
+    pub(crate) led: Option<LineStamp>,
     /// The most recent line.
-    pub(crate) end: Sighting,
+    pub(crate) end: LineStamp,
     /// All terms seen so far.
     terms: SortedSet<u64>,
     /// The most recent last index of each server.
@@ -37,7 +37,7 @@ pub(crate) struct Progress {
 
 impl Progress {
     pub(super) fn take(&mut self, server: usize, claim: &Claim<'_>, place: Place) {
-        let now = Sighting {
+        let now = LineStamp {
             us: claim.us,
             place,
         };

@@ -5,7 +5,9 @@ use std::collections::BTreeMap;
 
 use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
-use tests::harness::{Bench, Hosting, Kind, Options, PATIENCE, Page, Server, beside, by, until};
+use tests::harness::{
+    Fixture, Hosting, Kind, Options, Page, Server, TIMEOUT, by, run_parallel, until,
+};
 
 use crate::{recording::downloaded, rows::press, scenarios::choose, screens};
 
@@ -38,7 +40,7 @@ fn snippets(language: &str) -> Vec<&'static str> {
 }
 
 /// Serves the files of the manual, `more` beside them, and `html` as the course page.
-async fn course(bench: &Bench, html: &str, more: &[(&str, &str)], cors: bool) -> Result<Server> {
+async fn course(bench: &Fixture, html: &str, more: &[(&str, &str)], cors: bool) -> Result<Server> {
     let html = format!("<!doctype html><title>Course</title>{html}");
     let html = html.replace(PLAYGROUND, &bench.server.url("/"));
     let mut files = vec![("course.html", html.as_str())];
@@ -62,21 +64,21 @@ async fn course(bench: &Bench, html: &str, more: &[(&str, &str)], cors: bool) ->
     bench.host(hosting).await
 }
 
-async fn visit(bench: &Bench, address: &str) -> Result<Page> {
+async fn visit(bench: &Fixture, address: &str) -> Result<Page> {
     let page = Page::new(bench.browser(&Options::default()).await?, address);
     page.session.driver.goto(address).await?;
     Ok(page)
 }
 
 /// The `nth` URL in the manual, 0-based.
-pub(crate) fn address(bench: &Bench, nth: usize) -> String {
+pub(crate) fn page_url(bench: &Fixture, nth: usize) -> String {
     let address = snippets("text")[nth].trim();
     address.replace(PLAYGROUND, &bench.server.url("/"))
 }
 
 /// Opens the `nth` URL in the manual, using the files of `course`.
-async fn visit_snippet(bench: &Bench, nth: usize, course: &Server) -> Result<Page> {
-    let address = address(bench, nth);
+async fn visit_snippet(bench: &Fixture, nth: usize, course: &Server) -> Result<Page> {
+    let address = page_url(bench, nth);
     // Use a private cluster that needs only one worker.
     let own = format!("&cluster={}&disks=simulated&welcome=0", bench.cluster("c"));
     visit(
@@ -97,7 +99,7 @@ async fn reads(page: &Page, selector: &str, wanted: &str) -> Result<()> {
     let text = "return document.querySelector(arguments[0])?.textContent ?? ''";
     until(
         format!("{selector} says {wanted:?}"),
-        PATIENCE * 2,
+        TIMEOUT * 2,
         || async {
             let text: String = page
                 .script(text, &[json!(selector)])
@@ -112,7 +114,7 @@ async fn reads(page: &Page, selector: &str, wanted: &str) -> Result<()> {
 /// Switches the driver to the embed's frame.
 async fn enter(page: &Page) -> Result<()> {
     let driver = &page.session.driver;
-    until("the embed has a frame", PATIENCE, || async {
+    until("the embed has a frame", TIMEOUT, || async {
         Ok(driver.enter_frame(0).await.ok())
     })
     .await
@@ -130,7 +132,7 @@ fn example_files_match_manual() {
 
 #[tokio::test]
 async fn figure_opens_by_url_and_in_course_page() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let site = course(&bench, snippets("html")[0], &[], false).await?;
         let page = visit_snippet(&bench, 0, &site).await?;
         page.find(&by("scene")).await?;
@@ -145,7 +147,7 @@ async fn figure_opens_by_url_and_in_course_page() -> Result<()> {
 
 #[tokio::test]
 async fn exercise_works_on_host_without_cors() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let site = course(&bench, snippets("html")[1], &[("grades.toml", "")], false).await?;
         let page = visit(&bench, &site.url("/course.html")).await?;
         let state = ask(&page, "state").await?;
@@ -172,7 +174,7 @@ async fn exercise_works_on_host_without_cors() -> Result<()> {
 
 #[tokio::test]
 async fn embed_loads_lesson_file_and_reports_errors() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let stuck = format!("{LESSON}setup = [\n'restart S1']");
         let files = [
             ("lesson.toml", LESSON),
@@ -216,7 +218,7 @@ async fn embed_loads_lesson_file_and_reports_errors() -> Result<()> {
 
 #[tokio::test]
 async fn saved_scenario_becomes_exercise() -> Result<()> {
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let folder = tempfile::tempdir()?;
         let options = Options {
             downloads: Some(folder.path().to_owned()),
@@ -224,7 +226,7 @@ async fn saved_scenario_becomes_exercise() -> Result<()> {
         };
         let page = Page::new(
             bench.browser(&options).await?,
-            &bench.address("&disks=simulated"),
+            &bench.page_url("&disks=simulated"),
         );
         page.open().await?;
         let leader = page.leader().await?.id;
@@ -261,7 +263,7 @@ async fn saved_scenario_becomes_exercise() -> Result<()> {
             "it is not allowed"
         );
         page.click(&by("exercise-leave")).await?;
-        until("the page has its own cluster", PATIENCE, || async {
+        until("the page has its own cluster", TIMEOUT, || async {
             let address = page.session.driver.current_url().await?;
             Ok((address.query() == Some("cluster=default&hooks=1")).then_some(()))
         })
@@ -275,12 +277,12 @@ async fn remote_control_navigates_playlist() -> Result<()> {
     const CHAPTER: &str = "[data-testid=chapter][aria-current=true]";
     const WHERE: &str = "const busy = document.querySelector('[data-testid=presenter]').ariaBusy;
         return busy === 'true' ? null : document.querySelector(arguments[0]).textContent;";
-    beside(|bench| async move {
+    run_parallel(|bench| async move {
         let site = course(&bench, "", &[], true).await?;
         let page = visit_snippet(&bench, 1, &site).await?;
         reads(&page, CHAPTER, "1Election").await?;
         let press_until = async |key: &str, chapter: &str| {
-            until(format!("{chapter} is shown"), PATIENCE * 2, || async {
+            until(format!("{chapter} is shown"), TIMEOUT * 2, || async {
                 let shown: Option<String> = page.script(WHERE, &[json!(CHAPTER)]).await?;
                 match shown {
                     Some(shown) if shown.starts_with(chapter) => return Ok(Some(())),
