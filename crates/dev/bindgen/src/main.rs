@@ -24,35 +24,39 @@ struct Options {
     no_typescript: bool,
 }
 
+impl Options {
+    /// A hash of the options, the input and the generated module. Including the output detects that
+    /// it was deleted, or overwritten by another `wasm-bindgen`.
+    fn fingerprint(&self, name: &str) -> String {
+        let output = self.out_dir.join(format!("{name}_bg.wasm"));
+        let modules = [&self.input, &output].map(|path| fs::read(path).ok());
+        let mut hasher = DefaultHasher::new();
+        (env!("CARGO_PKG_VERSION"), self, modules).hash(&mut hasher);
+        hasher.finish().to_string()
+    }
+}
+
 fn main() -> anyhow::Result<()> {
     let options = Options::parse();
+    let stem = options
+        .input
+        .file_stem()
+        .unwrap_or_default()
+        .to_string_lossy();
+    let name = options.out_name.as_deref().unwrap_or(&stem);
     // Trunk calls this for all five programs after every change, but most modules are the same.
-    let name = options.input.file_name().unwrap_or_default();
-    let stamp = options.out_dir.join(name).with_extension("stamp");
-    let mut hasher = DefaultHasher::new();
-    (
-        env!("CARGO_PKG_VERSION"),
-        &options,
-        fs::read(&options.input)?,
-    )
-        .hash(&mut hasher);
-    let hash = hasher.finish().to_string();
-    if fs::read_to_string(&stamp).is_ok_and(|last| last == hash) {
+    let stamp = options.out_dir.join(format!("{name}.stamp"));
+    if fs::read_to_string(&stamp).is_ok_and(|last| last == options.fingerprint(name)) {
         return Ok(());
     }
-    fs::create_dir_all(&options.out_dir)?;
-    fs::write(&stamp, "")?;
 
     let mut bindgen = Bindgen::new();
-    bindgen.input_path(options.input);
+    bindgen.input_path(&options.input).out_name(name);
     bindgen.web(options.target == "web")?;
     bindgen.nodejs(options.target == "nodejs")?;
     bindgen.typescript(!options.no_typescript);
     // The default of the official program, but not of its library.
     bindgen.omit_default_module_path(false);
-    if let Some(name) = &options.out_name {
-        bindgen.out_name(name);
-    }
-    bindgen.generate(options.out_dir)?;
-    Ok(fs::write(stamp, hash)?)
+    bindgen.generate(&options.out_dir)?;
+    Ok(fs::write(stamp, options.fingerprint(name))?)
 }
