@@ -105,7 +105,7 @@ async fn bug_link_opens_before_violation_and_finds_more_schedules() -> Result<()
         page.data_is(&by("past"), "moving", "false").await?;
         let (before, first) = shown(&page).await?;
         page.click(&by("transport-play")).await?;
-        until("the run goes on", TIMEOUT, || async {
+        until("the run resumes", TIMEOUT, || async {
             Ok((shown(&page).await?.0 > before).then_some(()))
         })
         .await?;

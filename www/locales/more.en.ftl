@@ -691,7 +691,7 @@ key-mouse = Double-click a store to crash or restart it. Right-click or long-pre
 
 election-too-slow = A leader may never be elected: voting can take { $vote } ms, but elections time out after { $timeout } ms.
 election-too-lossy = A leader may never be elected: { $loss } of 1000 messages are lost, including votes.
-election-too-seldom = The first election may be slow: the timeout can be up to { $timeout } ms.
+election-timeout-too-long = The first election may be slow: the timeout can be up to { $timeout } ms.
 reply-not-leader = this store is not the leader; the leader is unknown
 reply-not-leader-hint = this store is not the leader; { $store } is
 reply-epoch-not-match = the region was split or its membership changed

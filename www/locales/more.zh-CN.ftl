@@ -675,7 +675,7 @@ key-mouse = 双击节点可让它宕机或重启；右键或长按打开它的�
 
 election-too-slow = 可能永远选不出 Leader：一次选举最长需要 { $vote } 毫秒，而节点只等 { $timeout } 毫秒。
 election-too-lossy = 可能永远选不出 Leader：每 1000 条消息会丢失 { $loss } 条，包括选票。
-election-too-seldom = 第一个 Leader 可能来得很晚：选举超时可能长达 { $timeout } 毫秒。
+election-timeout-too-long = 第一个 Leader 可能来得很晚：选举超时可能长达 { $timeout } 毫秒。
 reply-not-leader = 它不是 Leader，也不知道谁是
 reply-not-leader-hint = 它不是 Leader，{ $store } 才是
 reply-epoch-not-match = Region 已分裂或变更了成员

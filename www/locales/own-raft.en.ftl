@@ -248,7 +248,7 @@ faults-title = Recent faults before this moment
 fault-crash = { $servers } crashed
 fault-restart = { $servers } restarted
 fault-cut = Links cut: { $servers }
-fault-mend = Links healed: { $servers }
+fault-heal = Links healed: { $servers }
 fault-unreliable = The network drops and delays messages
 fault-reliable = The network is reliable again
 

@@ -199,7 +199,7 @@ faults-title = 此刻之前最近的故障
 fault-crash = { $servers } 崩溃
 fault-restart = { $servers } 重启
 fault-cut = 链路断开：{ $servers }
-fault-mend = 链路恢复：{ $servers }
+fault-heal = 链路恢复：{ $servers }
 fault-unreliable = 网络开始丢失和延迟消息
 fault-reliable = 网络恢复可靠
 

@@ -35,15 +35,14 @@ const RETRANSMIT_INTERVAL_MAX: u32 = 8;
 /// Retransmission timer for data that a follower appears to be missing.
 ///
 /// On a slow link, heartbeats overtake entries, so the data may just be delayed, and retransmitting
-/// it would congest the link. Each retransmission therefore doubles the interval (`patience`), as
-/// in TCP (RFC 6298). Progress without a retransmission resets the interval from the measured
-/// delay.
+/// it would congest the link. Each retransmission therefore doubles the interval, as in TCP (RFC
+/// 6298). Progress without a retransmission resets the interval from the measured delay.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 struct RepairTimer {
     /// Heartbeat responses since the last retransmission or the follower's last progress.
     waited: u32,
     /// The leader retransmits when `waited` reaches this value.
-    patience: u32,
+    interval: u32,
     /// Whether the leader has retransmitted since the follower last made progress.
     is_repeated: bool,
 }
@@ -52,7 +51,7 @@ impl Default for RepairTimer {
     fn default() -> Self {
         Self {
             waited: 0,
-            patience: 1,
+            interval: 1,
             is_repeated: false,
         }
     }
@@ -62,10 +61,10 @@ impl RepairTimer {
     /// Counts a heartbeat response. Returns `true` if a retransmission is due.
     fn is_due(&mut self) -> bool {
         self.waited += 1;
-        let is_due = self.waited >= self.patience;
+        let is_due = self.waited >= self.interval;
         if is_due {
             self.waited = 0;
-            self.patience = RETRANSMIT_INTERVAL_MAX.min(2 * self.patience);
+            self.interval = RETRANSMIT_INTERVAL_MAX.min(2 * self.interval);
             self.is_repeated = true;
         }
         is_due
@@ -74,7 +73,7 @@ impl RepairTimer {
     /// Stops the timer because the follower made progress or is up to date.
     fn stop(&mut self) {
         if !self.is_repeated {
-            self.patience = RETRANSMIT_INTERVAL_MAX.min(2 * self.waited + 1);
+            self.interval = RETRANSMIT_INTERVAL_MAX.min(2 * self.waited + 1);
         }
         (self.waited, self.is_repeated) = (0, false);
     }

@@ -105,7 +105,7 @@ impl StoreWorker {
     }
 
     async fn open_database(&self, name: String, may_create: bool) -> Result<DiskImage, Stop> {
-        let mut patience = Backoff::default();
+        let mut backoff = Backoff::default();
         loop {
             match try_open(&name, may_create).await {
                 Ok((disk, lock, image)) => {
@@ -118,7 +118,7 @@ impl StoreWorker {
                     self.disk.replace(Some(Rc::new(open)));
                     return Ok(image);
                 }
-                Err(error) => patience.after(error).await?,
+                Err(error) => backoff.after(error).await?,
             }
         }
     }
@@ -236,18 +236,18 @@ impl OpenDisk {
     ///
     /// Returns the stop reason if the disk was modified externally.
     async fn write(&self, write: &DiskWrite) -> Result<(), Stop> {
-        let mut patience = Backoff::default();
+        let mut backoff = Backoff::default();
         loop {
             let disk = Rc::clone(&self.disk.borrow());
             let Err(error) = disk.write(write).await else {
                 return Ok(());
             };
-            patience.after(error).await?;
+            backoff.after(error).await?;
             // The browser may have closed the connection, and may have deleted the data as well.
             match self.reopen(write.cycle).await {
                 Ok(true) => return Ok(()),
                 Ok(false) => {}
-                Err(error) => patience.after(error).await?,
+                Err(error) => backoff.after(error).await?,
             }
         }
     }

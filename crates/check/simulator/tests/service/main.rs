@@ -19,13 +19,13 @@ const MORE_SEEDS: Range<u64> = 3..6;
 mod a_store_that_comes_back_over_slow_links {
     use super::*;
 
-    /// Asserts that the follower catches up within `patience_ms`, that no election starts, and
+    /// Asserts that the follower catches up within `timeout_ms`, that no election starts, and
     /// that clients make progress.
-    fn demand(seeds: Range<u64>, change: &[(&str, &str)], missed: Missed, patience_ms: u64) {
+    fn demand(seeds: Range<u64>, change: &[(&str, &str)], missed: Missed, timeout_ms: u64) {
         for seed in seeds {
             let found = come_back_over_slow_links(seed, change, missed);
             let context = format!("seed {seed}, {change:?}, {missed:?}: {found:?}");
-            let in_time = found.caught_up_ms.is_some_and(|ms| ms < patience_ms);
+            let in_time = found.caught_up_ms.is_some_and(|ms| ms < timeout_ms);
             assert!(in_time, "{context}");
             assert_eq!(found.terms, 0, "{context}");
             assert!(found.writes_per_minute > 400, "{context}");

@@ -87,14 +87,14 @@ fn state(sim: &mut Sim, id: OperationId) -> OperationState {
 }
 
 /// Repeats a write of `bytes` bytes until it is acknowledged. Returns the virtual milliseconds that
-/// this took, or `None` after `patience_ms`.
-pub(crate) fn write(sim: &mut Sim, key: &str, bytes: usize, patience_ms: u64) -> Option<u64> {
+/// this took, or `None` after `timeout_ms`.
+pub(crate) fn write(sim: &mut Sim, key: &str, bytes: usize, timeout_ms: u64) -> Option<u64> {
     let begin = sim.conductor().now();
     let passed = |sim: &Sim| sim.conductor().now().since(begin) / 1_000;
-    while passed(sim) < patience_ms {
+    while passed(sim) < timeout_ms {
         let id = submit(sim, Command::put(key.to_owned(), vec![b'x'; bytes]));
         let settled = |sim: &mut Sim| state(sim, id) != OperationState::Open;
-        sim.run_until_condition(patience_ms - passed(sim), settled);
+        sim.run_until_condition(timeout_ms - passed(sim), settled);
         if matches!(state(sim, id), OperationState::Done { .. }) {
             return Some(passed(sim));
         }

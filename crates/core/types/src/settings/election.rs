@@ -35,7 +35,7 @@ pub enum ElectionWarning {
     },
     /// The election timeout is so long that too few elections take place.
     #[error("the first election can take {timeout_ms} ms to begin")]
-    TooSeldom {
+    TimeoutTooLong {
         /// The maximum election timeout, in milliseconds.
         timeout_ms: u64,
     },
@@ -80,7 +80,7 @@ impl Settings {
         let fails = |wins: u64| power(ONE - wins, tries) > FAILURE_PPM_MAX;
         if fails(ONE * 9 / 10) {
             let timeout_ms = 2 * timeout_ms;
-            Some(ElectionWarning::TooSeldom { timeout_ms })
+            Some(ElectionWarning::TimeoutTooLong { timeout_ms })
         } else if fails(alone) {
             Some(too_slow)
         } else if fails(alone * heard / ONE) {
@@ -144,7 +144,7 @@ mod tests {
 
     #[test]
     fn unworkable_settings_produce_matching_warning() {
-        use ElectionWarning::{TooLossy, TooSeldom, TooSlow};
+        use ElectionWarning::{TimeoutTooLong, TooLossy, TooSlow};
         assert!(matches!(warning(&[("tick_ms", "1")]), Some(TooSlow { .. })));
         for late in ["latency_ms_max", "disk_ms_max"] {
             assert!(matches!(warning(&[(late, "600")]), Some(TooSlow { .. })));
@@ -161,7 +161,7 @@ mod tests {
         let seldom = warning(&[("tick_ms", "1000"), ("election_ticks", "60")]);
         assert_eq!(
             seldom,
-            Some(TooSeldom {
+            Some(TimeoutTooLong {
                 timeout_ms: 120_000
             })
         );

@@ -27,7 +27,7 @@ fn sentence(fault: &Fault) -> Text {
         Fault::Crash(servers) => ("fault-crash", names(servers.iter().copied())),
         Fault::Restart(servers) => ("fault-restart", names(servers.iter().copied())),
         Fault::Cut(links) => ("fault-cut", between(links)),
-        Fault::Mend(links) => ("fault-mend", between(links)),
+        Fault::Heal(links) => ("fault-heal", between(links)),
         Fault::Unreliable(true) => return t("fault-unreliable"),
         Fault::Unreliable(false) => return t("fault-reliable"),
     };

@@ -18,7 +18,7 @@ pub enum Fault {
     /// Disconnects these links. Each is a pair of servers with the lower ID first.
     Cut(BTreeSet<(u32, u32)>),
     /// Reconnects these links.
-    Mend(BTreeSet<(u32, u32)>),
+    Heal(BTreeSet<(u32, u32)>),
     /// Turns message loss and delay on or off.
     Unreliable(bool),
 }
@@ -95,7 +95,7 @@ impl TestActions {
         let both = [(from.min(to), from.max(to))].into();
         if is_up {
             self.up.insert((from, to));
-            return self.cut.remove(&(from, to)).then_some(Fault::Mend(both));
+            return self.cut.remove(&(from, to)).then_some(Fault::Heal(both));
         }
         let was_up = self.up.contains(&(from, to)) || self.up.contains(&(from, from));
         (was_up && self.cut.insert((from, to))).then_some(Fault::Cut(both))
@@ -108,7 +108,7 @@ impl TestActions {
             match (&mut action.fault, &fault) {
                 (Fault::Crash(all), Fault::Crash(one))
                 | (Fault::Restart(all), Fault::Restart(one)) => return all.extend(one),
-                (Fault::Cut(all), Fault::Cut(one)) | (Fault::Mend(all), Fault::Mend(one)) => {
+                (Fault::Cut(all), Fault::Cut(one)) | (Fault::Heal(all), Fault::Heal(one)) => {
                     return all.extend(one);
                 }
                 _ => {}
@@ -157,7 +157,7 @@ mod tests {
             (Fault::Cut([(0, 1), (1, 2)].into()), Some(62)),
             (Fault::Crash([1].into()), Some(62)),
             (Fault::Restart([1].into()), Some(70)),
-            (Fault::Mend([(0, 1)].into()), Some(71)),
+            (Fault::Heal([(0, 1)].into()), Some(71)),
             (Fault::Unreliable(true), None),
         ];
         assert_eq!(all, expected);

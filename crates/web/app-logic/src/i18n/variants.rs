@@ -317,8 +317,8 @@ pub fn election(warning: ElectionWarning) -> Message {
         ElectionWarning::TooLossy { loss_permille } => {
             Message::new("election-too-lossy").with("loss", loss_permille.to_string())
         }
-        ElectionWarning::TooSeldom { timeout_ms } => {
-            Message::new("election-too-seldom").with("timeout", timeout_ms.to_string())
+        ElectionWarning::TimeoutTooLong { timeout_ms } => {
+            Message::new("election-timeout-too-long").with("timeout", timeout_ms.to_string())
         }
     }
 }

@@ -571,8 +571,8 @@ impl Live {
         for wait in owed {
             self.waits.entry(wait).or_insert(real);
         }
-        let patience = self.timeout_us();
-        let due = |since: &u64| real.saturating_sub(*since) >= patience;
+        let timeout_us = self.timeout_us();
+        let due = |since: &u64| real.saturating_sub(*since) >= timeout_us;
         let late = self.waits.iter().filter(|(_, since)| due(since));
         let late: Vec<Owed> = late.map(|(owed, _)| *owed).collect();
         for owed in &late {
@@ -695,8 +695,8 @@ impl Live {
         if self.is_busy {
             return Some(0);
         }
-        let patience = self.timeout_us();
-        let late = self.waits.values().min().map(|since| since + patience);
+        let timeout_us = self.timeout_us();
+        let late = self.waits.values().min().map(|since| since + timeout_us);
         let between = !self.conductor.is_round_open();
         let saving = self.autosave.deadline(self.is_advancing(), self.is_seen());
         let next = self.next_at.map(|at| self.clock.due_us(at));
