@@ -336,6 +336,11 @@ impl Client {
             self.search_leader(id, ctx);
             return;
         }
+        let is_scan = matches!(operation.command(), Command::Scan { .. });
+        assert!(
+            operation.in_flight.is_none() || is_scan || has_session(ctx),
+            "{id} could take effect twice"
+        );
         self.requests += 1;
         let request = Request {
             id: RequestId {
@@ -361,7 +366,7 @@ impl Client {
             });
         }
         operation.in_flight = Some(request.id);
-        if matches!(request.command, Command::Scan { .. }) {
+        if is_scan {
             // An earlier attempt may have targeted a region with a different end key, so its reply
             // would not match the range being read now.
             self.unanswered.retain(|_, operation| *operation != id);
@@ -492,7 +497,8 @@ impl Client {
         }
     }
 
-    /// Retries an operation when its backoff expires.
+    /// Sends a waiting operation. Cancels its backoff and ends its leader search first, because
+    /// either could otherwise send the operation a second time.
     pub(crate) fn retry(&mut self, id: OperationId, ctx: &mut ClientContext<'_>) {
         let Some(operation) = self.operations.get_mut(&id) else {
             return;
@@ -626,11 +632,7 @@ impl Client {
             .map(|(id, _)| *id)
             .collect();
         for id in waiting {
-            let operation = self.operations.get_mut(&id);
-            if let Some(key) = operation.and_then(|operation| operation.retry.take()) {
-                ctx.queue.remove(key);
-            }
-            self.send(id, ctx);
+            self.retry(id, ctx);
         }
     }
 

@@ -345,6 +345,27 @@ fn new_client_probes_before_first_command() {
     assert!(bench.client.unanswered.contains_key(&request));
 }
 
+/// The scheduler's route arrives during a leader search, so the command is sent. The remaining
+/// probe responses must not send it a second time.
+#[test]
+fn late_probe_response_does_not_resend_command() {
+    let mut bench = Bench::new();
+    bench.settings.scheduler = true;
+    bench.client.routes = Routes::default();
+    let id = bench.put(None);
+    // The scheduler is slow, so the client starts to probe.
+    let [first, second, _] = bench.questions();
+    bench.answer(StoreId::new(1), first, leader_answer());
+    let route = Some(types::scheduler::Route {
+        region: region(1, "", "", 0),
+        leader: Some(peer(1)),
+    });
+    bench.with(|client, ctx| client.routed(RouteReply { id: first, route }, ctx));
+    assert_eq!(bench.client.operations[&id].frame.sendings, 1);
+    bench.answer(StoreId::new(2), second, Err(not_leader(Some(1))));
+    assert_eq!(bench.client.operations[&id].frame.sendings, 1);
+}
+
 #[test]
 fn search_prefers_leader_named_by_majority() {
     let mut bench = Bench::new();
