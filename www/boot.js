@@ -2,19 +2,19 @@
 import init from "./app.js";
 
 // Delay in milliseconds before the page is cached for offline use. Brief visits skip the download.
-const COPY_AFTER = 35_000;
+const CACHE_DELAY_MS = 35_000;
 
 // Without CORS, an embed cannot fetch files from its host page's origin, so it asks the host page.
-self.fetchFile = (address) =>
-  fetch(address).catch(async (error) => {
-    if (parent === self || address.startsWith(`${origin}/`)) throw error;
-    return (await import("./embed.frame.js")).fetchThroughPage(address, error);
+self.fetchFile = (url) =>
+  fetch(url).catch(async (error) => {
+    if (parent === self || url.startsWith(`${origin}/`)) throw error;
+    return (await import("./embed.frame.js")).fetchThroughPage(url, error);
   });
 
 const root = document.documentElement;
-const versions = () => import("./versions.js").catch(console.warn);
+const loadVersions = () => import("./versions.js").catch(console.warn);
 // The app calls this, too.
-self.forwardRun = async (run) => (await versions())?.forwardRun(run);
+self.forwardRun = async (run) => (await loadVersions())?.forwardRun(run);
 if (!root.dataset.failed) {
   if (location.hash.startsWith("#run=")) await forwardRun(location.hash);
   try {
@@ -25,7 +25,9 @@ if (!root.dataset.failed) {
     document.getElementById("failed-detail").textContent = String(error);
     throw error;
   }
-  if (location.pathname.includes(`/e${root.dataset.engine}/`)) versions().then((it) => it?.tell());
+  if (location.pathname.includes(`/e${root.dataset.engine}/`)) {
+    loadVersions().then((module) => module?.showVersionNotice());
+  }
   const query = new URLSearchParams(location.search);
   if (query.get("embed") === "1") import("./embed.frame.js");
   // Only the end-to-end test server provides this module.
@@ -35,4 +37,6 @@ if (!root.dataset.failed) {
   }
 }
 // Skip offline caching in frames, because the host page cannot be cached.
-if (parent === self) setTimeout(() => import("./offline.start.js").catch(() => {}), COPY_AFTER);
+if (parent === self) {
+  setTimeout(() => import("./offline.start.js").catch(() => {}), CACHE_DELAY_MS);
+}

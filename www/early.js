@@ -4,13 +4,13 @@
   "use strict";
   var root = document.documentElement;
   var query = new URLSearchParams(location.search);
-  var kept = null;
+  var savedTheme = null;
   try {
-    kept = localStorage.getItem("raft-playground-theme");
-  } catch (refused) {
+    savedTheme = localStorage.getItem("raft-playground-theme");
+  } catch (error) {
     // A frame without storage starts with the system's theme.
   }
-  root.dataset.theme = query.get("theme") || kept || "auto";
+  root.dataset.theme = query.get("theme") || savedTheme || "auto";
 
   function fail(reason) {
     root.dataset.failed = root.dataset.failed || reason;
@@ -53,9 +53,9 @@
     if (query.has("lesson")) role = "simulated";
     var worker = new Worker("./worker.js", { type: "module", name: role });
     worker.role = role;
-    worker.heard = [];
+    worker.buffered = [];
     worker.onmessage = worker.onerror = function (event) {
-      worker.heard.push(event);
+      worker.buffered.push(event);
     };
     worker.postMessage(null);
     window.conductor = worker;

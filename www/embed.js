@@ -3,7 +3,7 @@
 //
 // This file works both as a classic script, which any host can serve, and as a module.
 {
-  const MARK = "raft-playground/";
+  const MESSAGE_PREFIX = "raft-playground/";
   const VERSION = "1 ";
   // Keep in sync with crates/web/app-logic/src/state/embed.rs. Cluster settings are also
   // attributes.
@@ -12,18 +12,19 @@
     "scenario", "show", "speed", "step", "symptom", "text", "theme", "title", "until",
   ];
   // These take either a built-in ID or a file URL.
-  const SCENARIOS = ["lesson", "scenario"];
+  const SCENARIO_ATTRIBUTES = ["lesson", "scenario"];
   // Attributes of the element itself.
-  const OWN = /^(id|class|style|slot|part|is|hidden|role|dir|tabindex|link|src|(on|aria-|data-).*)$/;
+  const OWN_ATTRIBUTES =
+    /^(id|class|style|slot|part|is|hidden|role|dir|tabindex|link|src|(on|aria-|data-).*)$/;
   // Initial height in pixels, used until the frame reports its own, and the height limits.
-  const HEIGHT = 420;
-  const [LEAST, MOST] = [100, 2000];
+  const INITIAL_HEIGHT = 420;
+  const [MIN_HEIGHT, MAX_HEIGHT] = [100, 2000];
   const EVENTS = ["ready", "state", "goal", "answer", "step"];
   // `document.currentScript` is null in a module.
   const SCRIPT = document.currentScript ?? document.querySelector('script[src*="embed.js"]');
 
-  /** Parses a URL, or returns nothing if it is invalid. */
-  function parse(text, base) {
+  /** Parses a URL, or returns null if it is invalid. */
+  function parseUrl(text, base) {
     try {
       return new URL(text, base);
     } catch {
@@ -32,14 +33,15 @@
   }
 
   /** The URL of the file that an attribute names, relative to this page, not the playground. */
-  function fileOf({ name, value }) {
-    const isFile = name === "recording" || (SCENARIOS.includes(name) && value.includes(".toml"));
-    return isFile && value ? parse(value, document.baseURI)?.href : undefined;
+  function fileUrl({ name, value }) {
+    const isFile =
+      name === "recording" || (SCENARIO_ATTRIBUTES.includes(name) && value.includes(".toml"));
+    return isFile && value ? parseUrl(value, document.baseURI)?.href : undefined;
   }
 
   // Offset of the bottom edge from the top of the page. Ignores transforms, because slides are
   // scaled.
-  function bottom(element) {
+  function bottomOffset(element) {
     let edge = element.offsetHeight;
     for (let box = element; box; box = box.offsetParent) {
       edge += box.offsetTop + (box === element ? 0 : box.clientTop);
@@ -52,58 +54,59 @@
 
     #frame = null;
     // The height that the frame needs, in pixels.
-    #height = HEIGHT;
+    #height = INITIAL_HEIGHT;
     #isReady = false;
-    #isSeen = false;
-    #last = 0;
+    #isVisible = false;
+    #lastId = 0;
     // Pending requests by ID. They are sent once the cluster is ready.
-    #waiting = new Map();
-    #view = new IntersectionObserver((entries) => this.#see(entries.at(-1).isIntersecting), {
-      rootMargin: "100px",
-    });
-    #hear = (event) => this.#take(event);
+    #pending = new Map();
+    #observer = new IntersectionObserver(
+      (entries) => this.#setVisible(entries.at(-1).isIntersecting),
+      { rootMargin: "100px" },
+    );
+    #messageListener = (event) => this.#onMessage(event);
     // Ignore the synthetic events that we dispatch ourselves.
-    #resized = (event) => event.isTrusted && this.#fit();
+    #onResize = (event) => event.isTrusted && this.#fit();
 
     connectedCallback() {
       if (!this.style.display) this.style.display = "block";
       // Reserve space until the frame is created.
-      this.style.minHeight = `${HEIGHT}px`;
-      addEventListener("message", this.#hear);
-      addEventListener("resize", this.#resized);
-      this.#view.observe(this);
+      this.style.minHeight = `${INITIAL_HEIGHT}px`;
+      addEventListener("message", this.#messageListener);
+      addEventListener("resize", this.#onResize);
+      this.#observer.observe(this);
     }
 
     disconnectedCallback() {
-      removeEventListener("message", this.#hear);
-      removeEventListener("resize", this.#resized);
-      this.#view.disconnect();
-      this.#close("the element was removed");
+      removeEventListener("message", this.#messageListener);
+      removeEventListener("resize", this.#onResize);
+      this.#observer.disconnect();
+      this.#rejectPending("the element was removed");
       this.#frame?.remove();
       this.#frame = null;
     }
 
     attributeChangedCallback(name, before, now) {
       if (!this.#frame || before === now) return;
-      this.#close("the cluster was replaced");
+      this.#rejectPending("the cluster was replaced");
       this.#frame.src = this.address;
     }
 
     /** The URL of the frame. It also works in a plain iframe. */
     get address() {
       const home = SCRIPT?.src || location.href;
-      const url = parse(this.getAttribute("src") || "./", home) ?? new URL("./", home);
+      const url = parseUrl(this.getAttribute("src") || "./", home) ?? new URL("./", home);
       // A share link either names a scene or contains its run in the fragment.
       const link = this.getAttribute("link");
-      const { hash, searchParams } = parse(link ?? "about:blank", document.baseURI) ?? {};
+      const { hash, searchParams } = parseUrl(link ?? "about:blank", document.baseURI) ?? {};
       searchParams?.forEach((value, name) => url.searchParams.set(name, value));
       url.hash = hash ?? "";
       // Let the playground report the invalid link.
       if (link !== null && !hash && !searchParams?.size) url.searchParams.set("link", link);
       url.searchParams.set("embed", "1");
       for (const { name, value } of this.attributes) {
-        const text = fileOf({ name, value }) ?? (name === "paused" ? value || "1" : value);
-        if (!OWN.test(name)) url.searchParams.set(name.replaceAll("-", "_"), text);
+        const text = fileUrl({ name, value }) ?? (name === "paused" ? value || "1" : value);
+        if (!OWN_ATTRIBUTES.test(name)) url.searchParams.set(name.replaceAll("-", "_"), text);
       }
       return url.href;
     }
@@ -111,27 +114,28 @@
     /** Sends a command such as "crash S2" to the cluster. Resolves when it completes. */
     ask(line) {
       return new Promise((resolve, reject) => {
-        this.#last += 1;
-        this.#waiting.set(this.#last, { line, resolve, reject });
-        if (this.#isReady) this.#send(this.#last, line);
+        this.#lastId += 1;
+        this.#pending.set(this.#lastId, { line, resolve, reject });
+        if (this.#isReady) this.#send(this.#lastId, line);
       });
     }
 
-    #see(isSeen) {
-      this.#isSeen = isSeen;
-      if (isSeen && !this.#frame) {
+    #setVisible(isVisible) {
+      this.#isVisible = isVisible;
+      if (isVisible && !this.#frame) {
         this.#frame = document.createElement("iframe");
         this.#frame.title = this.title || "Raft Playground";
         this.#frame.allow = "clipboard-write";
-        this.#frame.style.cssText = `display: block; width: 100%; height: ${HEIGHT}px; border: 0`;
+        this.#frame.style.cssText =
+          `display: block; width: 100%; height: ${INITIAL_HEIGHT}px; border: 0`;
         this.#frame.src = this.address;
         this.replaceChildren(this.#frame);
         this.style.minHeight = "";
         this.#fit();
       } else if (this.#isReady) {
         // A frame on a hidden slide cannot detect that it is invisible.
-        this.#send(0, isSeen ? "back" : "away");
-        if (isSeen) this.#fit();
+        this.#send(0, isVisible ? "back" : "away");
+        if (isVisible) this.#fit();
       }
     }
 
@@ -144,32 +148,32 @@
         const heights = new Map();
         for (let box = this; box; box = box.parentElement) heights.set(box, box.offsetHeight);
         style.height = `${this.#height}px`;
-        return this.#excess((box) => box.offsetHeight !== heights.get(box));
+        return this.#overflow((box) => box.offsetHeight !== heights.get(box));
       };
       if (excess() === null) return;
       // A deck that centers its slides moves this one up, and then back.
       dispatchEvent(new Event("resize"));
-      style.height = `${Math.max(this.#height - excess(), LEAST)}px`;
+      style.height = `${Math.max(this.#height - excess(), MIN_HEIGHT)}px`;
       dispatchEvent(new Event("resize"));
     }
 
     // How many pixels of the frame are clipped or overlap later content, or null if the page
     // scrolls. `grows` returns whether a box grows with its content.
-    #excess(grows) {
+    #overflow(grows) {
       let inner = this.#frame;
       for (let box = this; box; box = box.parentElement) {
         const { overflowY } = getComputedStyle(box);
-        const isCut = overflowY !== "visible";
+        const isClipped = overflowY !== "visible";
         const isRoot = box === document.documentElement;
-        if (/auto|scroll/.test(overflowY) || (isRoot && !isCut)) return null;
+        if (/auto|scroll/.test(overflowY) || (isRoot && !isClipped)) return null;
         // Browsers propagate the body's overflow to the viewport.
-        const edge = isCut && box.contains(document.body) ? innerHeight : bottom(box);
+        const edge = isClipped && box.contains(document.body) ? innerHeight : bottomOffset(box);
         // Content after the embed on the same slide also needs room.
         const rest = box === this.parentElement ? box.scrollHeight - box.clientHeight : 0;
-        const excess = Math.max(bottom(inner) - edge, rest);
+        const excess = Math.max(bottomOffset(inner) - edge, rest);
         // A window-height box with nothing after it means that the whole page scrolls.
         const isPage = box.offsetHeight === innerHeight && !box.nextElementSibling?.offsetHeight;
-        if (excess > 0 && (isCut || !isPage)) return excess;
+        if (excess > 0 && (isClipped || !isPage)) return excess;
         if (excess <= 0 && !grows(box)) return 0;
         if (excess <= 0) inner = box;
       }
@@ -177,22 +181,22 @@
     }
 
     #send(number, line) {
-      const text = `${MARK}${VERSION}${number} ${line}`;
+      const text = `${MESSAGE_PREFIX}${VERSION}${number} ${line}`;
       this.#frame.contentWindow.postMessage(text, new URL(this.#frame.src).origin);
     }
 
-    #close(reason) {
+    #rejectPending(reason) {
       this.#isReady = false;
-      for (const { reject } of this.#waiting.values()) reject(new Error(reason));
-      this.#waiting.clear();
+      for (const { reject } of this.#pending.values()) reject(new Error(reason));
+      this.#pending.clear();
     }
 
-    #take({ source, origin, data, ports }) {
+    #onMessage({ source, origin, data, ports }) {
       if (!this.#frame || source !== this.#frame.contentWindow) return;
       // The frame may have navigated to another origin.
       if (origin !== new URL(this.#frame.src).origin) return;
-      if (typeof data !== "string" || !data.startsWith(MARK)) return;
-      const text = data.slice(MARK.length);
+      if (typeof data !== "string" || !data.startsWith(MESSAGE_PREFIX)) return;
+      const text = data.slice(MESSAGE_PREFIX.length);
       let message = null;
       try {
         if (text.startsWith(VERSION)) message = JSON.parse(text.slice(VERSION.length));
@@ -200,27 +204,28 @@
         // Reported below.
       }
       if (typeof message !== "object" || !message) {
-        console.warn("<raft-playground> cannot read a message; embed.js may be of another version.");
-      } else if (this.#waiting.has(message.answer)) {
-        const { resolve, reject } = this.#waiting.get(message.answer);
-        this.#waiting.delete(message.answer);
+        console.warn("<raft-playground> got an invalid message; embed.js may be out of date.");
+      } else if (this.#pending.has(message.answer)) {
+        const { resolve, reject } = this.#pending.get(message.answer);
+        this.#pending.delete(message.answer);
         if ("error" in message) reject(new Error(message.error));
         else resolve(message.value);
       } else if (message.event === "size") {
-        this.#height = Math.min(Math.max(Number(message.height) || HEIGHT, LEAST), MOST);
+        const height = Number(message.height) || INITIAL_HEIGHT;
+        this.#height = Math.min(Math.max(height, MIN_HEIGHT), MAX_HEIGHT);
         this.#fit();
       } else if (message.event === "file" && ports.length) {
-        this.#lend(message.address, ports[0]);
+        this.#fetchForFrame(message.address, ports[0]);
       } else if (/^key(down|up)$/.test(message.event)) {
-        this.#press(message);
+        this.#forwardKey(message);
       } else if (EVENTS.includes(message.event)) {
-        this.#tell(message);
+        this.#emit(message);
       }
     }
 
     // The frame may fetch only the files named in the attributes.
-    async #lend(address, port) {
-      const isNamed = address && [...this.attributes].map(fileOf).includes(address);
+    async #fetchForFrame(address, port) {
+      const isNamed = address && [...this.attributes].map(fileUrl).includes(address);
       port.postMessage("fetching");
       const response = isNamed ? await fetch(address).catch(() => null) : null;
       port.postMessage(response?.ok ? await response.blob().catch(() => null) : null);
@@ -229,7 +234,7 @@
     // Forward keys that the cluster does not handle to this page, so that a presentation remote
     // still advances the slides. Skip this if another element has focus. Firefox reports no focused
     // element while a hidden slide reappears or right after a click.
-    #press({ event, key, code, keyCode, repeat, shiftKey, ctrlKey, altKey, metaKey }) {
+    #forwardKey({ event, key, code, keyCode, repeat, shiftKey, ctrlKey, altKey, metaKey }) {
       if (![this.#frame, document.body].includes(document.activeElement)) return;
       const modifiers = { shiftKey, ctrlKey, altKey, metaKey };
       // Older slide frameworks read the numeric key code.
@@ -237,11 +242,11 @@
       this.dispatchEvent(new KeyboardEvent(event, { ...press, bubbles: true, cancelable: true }));
     }
 
-    #tell({ event, time, detail }) {
+    #emit({ event, time, detail }) {
       if (event === "ready" && !this.#isReady) {
         this.#isReady = true;
-        for (const [number, { line }] of this.#waiting) this.#send(number, line);
-        if (!this.#isSeen) this.#send(0, "away");
+        for (const [number, { line }] of this.#pending) this.#send(number, line);
+        if (!this.#isVisible) this.#send(0, "away");
       }
       const link = () => this.ask(`link ${time}`);
       this.dispatchEvent(new CustomEvent(event, { detail: { ...detail, time, link } }));

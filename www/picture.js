@@ -1,14 +1,14 @@
-// Saves a part of the page as a picture for slides: an SVG file, or a PNG file of twice the size.
+// Exports part of the page as an image for slides: an SVG file, or a PNG file at twice the size.
 // The page adds this script each time the user saves a picture. Its data attributes name the part.
 {
   const { part, format, title } = document.currentScript.dataset;
-  const HEAD = 36;
+  const TITLE_HEIGHT = 36;
 
-  function picture() {
+  function renderSvg() {
     const source = document.getElementById(part);
     const { width, height } = source.getBoundingClientRect();
     const copy = source.cloneNode(true);
-    // Only the computed style has the present values of animated properties.
+    // Only the computed style has the current values of animated properties.
     const moving = new Set(source.getAnimations({ subtree: true }).map((one) => one.effect.target));
     const [from, to] = [source, copy].map((top) => [top, ...top.querySelectorAll("*")]);
     from.forEach((element, nth) => {
@@ -26,16 +26,17 @@
     const page = document.createElement("div");
     page.style.cssText = "font: 400 13px/1.4 var(--font-ui); color: var(--text); background: var(--bg)";
     const head = document.createElement("p");
-    head.style.cssText = `height: ${HEAD}px; margin: 0; padding: 10px 16px; font-weight: 600`;
+    head.style.cssText =
+      `height: ${TITLE_HEIGHT}px; margin: 0; padding: 10px 16px; font-weight: 600`;
     head.textContent = title;
     Object.assign(copy.style, { width: `${width}px`, height: `${height}px` });
     page.append(sprite, head, copy);
     const content = new XMLSerializer().serializeToString(page);
-    const size = `width="${width}" height="${height + HEAD}"`;
+    const size = `width="${width}" height="${height + TITLE_HEIGHT}"`;
     // Slides always use the light theme.
     return {
       width,
-      height: height + HEAD,
+      height: height + TITLE_HEIGHT,
       text:
         `<svg xmlns="http://www.w3.org/2000/svg" ${size} data-theme="light">` +
         `<style><![CDATA[${css}]]></style>` +
@@ -43,7 +44,7 @@
     };
   }
 
-  async function png({ width, height, text }) {
+  async function toPng({ width, height, text }) {
     const image = new Image();
     image.src = `data:image/svg+xml;charset=utf-8,${encodeURIComponent(text)}`;
     await image.decode();
@@ -53,8 +54,8 @@
     return new Promise((resolve) => canvas.toBlob(resolve));
   }
 
-  const drawn = picture();
-  const file = format === "png" ? png(drawn) : new Blob([drawn.text], { type: "image/svg+xml" });
+  const svg = renderSvg();
+  const file = format === "png" ? toPng(svg) : new Blob([svg.text], { type: "image/svg+xml" });
   Promise.resolve(file).then((blob) => {
     const link = document.createElement("a");
     link.href = URL.createObjectURL(blob);

@@ -1,8 +1,8 @@
-// Takes a run to the engine that made it, and shows a line that says so. In a release each engine
-// has a folder `eN/` beside this one. boot.js loads this file there, and for each run.
+// Redirects a run to the engine that recorded it, and shows a banner. In a release, each engine has
+// a sibling directory `eN/`. boot.js loads this file there, and whenever a run is opened.
 //
-// Released copies of this file stay in use for years. So what one version reads of another never
-// changes; docs/internals/releases.md lists it.
+// Released copies of this file stay in use for years. The interface between versions must
+// therefore never change. See docs/internals/releases.md.
 import { loadTexts } from "./texts.js";
 
 const root = document.documentElement;
@@ -11,12 +11,12 @@ const IS_RELEASED = new URL("./", import.meta.url).pathname.endsWith(`/e${ENGINE
 const QUERY = new URLSearchParams(location.search);
 const IS_EMBED = QUERY.get("embed") === "1";
 // The header of a chunk, and more than enough for the three numbers after it, in bytes.
-const [HEADER, START] = [26, 48];
+const [HEADER_BYTES, PREFIX_BYTES] = [26, 48];
 // The engine whose databases have no version in their names.
 const UNNUMBERED_ENGINE = 13;
-// The name of the database that takes a dropped file to another engine, and of its fragment.
+// The name of the database that passes a dropped file to another engine, and of its fragment.
 const HANDOVER = "raft-playground-handover";
-const TOLD_OF_CLUSTERS = `raft-playground-e${ENGINE}-told`;
+const CLUSTERS_NOTICE_KEY = `raft-playground-e${ENGINE}-told`;
 
 const STYLE = `
 #engine-line { position: fixed; inset: auto 0 0; z-index: var(--z-header); display: flex;
@@ -29,16 +29,16 @@ const STYLE = `
 #app .root > :is(.app, .mobile):not(.embed) { height: var(--rest); }
 #app .root > .embed { min-height: var(--rest); margin-bottom: var(--engine-line); }`;
 
-const folderOf = (engine) => new URL(`../e${engine}/`, import.meta.url);
+const engineUrl = (engine) => new URL(`../e${engine}/`, import.meta.url);
 const never = () => new Promise(() => {});
-const requested = (request) =>
+const toPromise = (request) =>
   new Promise((resolve, reject) => {
     request.onsuccess = request.oncomplete = () => resolve(request.result);
     request.onerror = request.onabort = () => reject(request.error);
   });
 
 /** The first bytes of the recording in a link. The rest may be cut off, or unpack to gigabytes. */
-async function unpack(fragment) {
+async function decodePrefix(fragment) {
   const text = atob(fragment.slice("#run=".length).replaceAll("-", "+").replaceAll("_", "/"));
   const bytes = Uint8Array.from(text, (letter) => letter.charCodeAt(0));
   if (!text.startsWith("RPln")) return bytes;
@@ -51,47 +51,47 @@ async function unpack(fragment) {
 
 /** The engine that made a recording or the fragment of a link. Throws if it is neither. */
 async function engineOf(run) {
-  const start = async () => new Uint8Array(await run.slice(0, START).arrayBuffer());
-  const bytes = await (run instanceof Blob ? start() : unpack(run));
-  let at = HEADER;
+  const start = async () => new Uint8Array(await run.slice(0, PREFIX_BYTES).arrayBuffer());
+  const bytes = await (run instanceof Blob ? start() : decodePrefix(run));
+  let at = HEADER_BYTES;
   const leb128 = () => {
-    const byte = at < START ? bytes[at++] : NaN;
+    const byte = at < PREFIX_BYTES ? bytes[at++] : NaN;
     return byte >= 128 ? byte - 128 + 128 * leb128() : byte;
   };
   const [records, variant, engine] = [leb128(), leb128(), leb128()];
   const isRecording = String.fromCharCode(...bytes.subarray(0, 4)) === "RPrc";
   if (isRecording && records > 0 && variant === 0 && engine > 0) return engine;
-  throw new Error("no recording");
+  throw new Error("not a recording");
 }
 
-/** Why the page of an engine cannot open, as the name of a text; null if it can. */
-async function obstacle(engine) {
+/** Returns the text key that explains why an engine is unavailable, or null if it is available. */
+async function unavailableReason(engine) {
   if (!IS_RELEASED) return "missing";
   try {
-    const answer = await fetch(folderOf(engine));
-    if (answer.status >= 429) throw new Error(`the host answered ${answer.status}`);
-    // Some hosts answer every address with their front page.
-    return (await answer.text()).includes(`data-engine="${engine}"`) ? null : "missing";
+    const response = await fetch(engineUrl(engine));
+    if (response.status >= 429) throw new Error(`the host returned ${response.status}`);
+    // Some hosts respond to every URL with their front page.
+    return (await response.text()).includes(`data-engine="${engine}"`) ? null : "missing";
   } catch {
-    const copy = await (async () => caches.match(folderOf(engine)))().catch(() => null);
+    const copy = await (async () => caches.match(engineUrl(engine)))().catch(() => null);
     return copy ? null : "unreachable";
   }
 }
 
-/** Uses the table in which a dropped file waits for its engine. */
+/** Calls `use` with the object store that holds files being handed to another engine. */
 async function withHandover(use) {
   const opening = indexedDB.open(HANDOVER);
   opening.onupgradeneeded = () => opening.result.createObjectStore("files");
-  const database = await requested(opening);
+  const database = await toPromise(opening);
   const transaction = database.transaction("files", "readwrite");
   const request = use(transaction.objectStore("files"));
-  await requested(transaction).finally(() => database.close());
+  await toPromise(transaction).finally(() => database.close());
   return request.result;
 }
 
-/** Opens a file of the user in another engine. */
+/** Opens a local file in another engine. */
 async function handOver(file, engine) {
-  const url = folderOf(engine);
+  const url = engineUrl(engine);
   for (const name of ["hooks", "lang", "theme"]) {
     if (QUERY.has(name)) url.searchParams.set(name, QUERY.get(name));
   }
@@ -101,8 +101,8 @@ async function handOver(file, engine) {
   location.assign(url);
 }
 
-/** Drops the file that another engine left for this one, as soon as the page takes files. */
-async function takeOver() {
+/** Opens the file that another engine handed over, by simulating a drop once the page is ready. */
+async function receiveHandover() {
   history.replaceState(null, "", location.pathname + location.search);
   const bytes = await withHandover((files) => {
     const request = files.get(ENGINE);
@@ -118,22 +118,22 @@ async function takeOver() {
 
 /**
  * Opens a run in the engine that made it. `run` is the fragment of a link, a fetched recording, or
- * a file of the user. The promise is fulfilled only if this page should try the run itself.
+ * a local file. The promise is fulfilled only if this page should try the run itself.
  */
 export async function forwardRun(run) {
-  // The engine says what is wrong with a damaged run.
+  // Let the engine report the error for a corrupt run.
   const engine = await engineOf(run).catch(() => null);
-  const isUsers = run instanceof File;
-  if (!engine || (isUsers && IS_EMBED)) return;
-  if (engine === ENGINE) return void tellOfRun();
-  const text = await obstacle(engine);
+  const isUserFile = run instanceof File;
+  if (!engine || (isUserFile && IS_EMBED)) return;
+  if (engine === ENGINE) return void showRunNotice();
+  const text = await unavailableReason(engine);
   if (text) {
-    show(text, engine);
-    // An address waits for the engine's refusal. A file changes nothing.
-    return isUsers ? never() : undefined;
+    showBanner(text, engine);
+    // For a URL, let this engine report the mismatch. For a local file, leave the page as it is.
+    return isUserFile ? never() : undefined;
   }
-  if (isUsers) await handOver(run, engine).catch(() => show("drop-there", engine));
-  else location.replace(folderOf(engine) + location.search + location.hash);
+  if (isUserFile) await handOver(run, engine).catch(() => showBanner("drop-there", engine));
+  else location.replace(engineUrl(engine) + location.search + location.hash);
   return never();
 }
 
@@ -141,11 +141,11 @@ let newest = null;
 /** The newest engine of the release; undefined outside of one, and without a network. */
 export async function newestEngine() {
   if (!IS_RELEASED) return undefined;
-  newest ??= fetch(new URL("../versions.json", import.meta.url)).then((answer) => answer.json());
+  newest ??= fetch(new URL("../versions.json", import.meta.url)).then((res) => res.json());
   return (await newest.catch(() => null))?.newest;
 }
 
-/** The names of the clusters in this browser by their engine, newest first. It opens none. */
+/** Maps each engine, newest first, to its saved cluster names. Does not open any database. */
 export async function savedClusters() {
   const found = [];
   for (const { name } of await indexedDB.databases()) {
@@ -153,52 +153,53 @@ export async function savedClusters() {
     if (cluster) found.push([Number(engine), cluster]);
   }
   found.sort(([one], [other]) => other - one);
-  const of = (engine) => found.filter(([its]) => its === engine).map(([, name]) => name);
-  return new Map(found.map(([engine]) => [engine, of(engine).sort()]));
+  const clustersOf = (engine) =>
+    found.filter(([version]) => version === engine).map(([, name]) => name);
+  return new Map(found.map(([engine]) => [engine, clustersOf(engine).sort()]));
 }
 
-async function tellOfRun() {
+async function showRunNotice() {
   const newest = await newestEngine();
   const site = new URL("../", import.meta.url).href;
   const from = /^e(\d+)\//.exec(document.referrer.replace(site, ""))?.[1];
-  if (newest > ENGINE) show("made", newest);
-  else if (newest && from < ENGINE) show("made-by-newest");
+  if (newest > ENGINE) showBanner("made", newest);
+  else if (newest && from < ENGINE) showBanner("made-by-newest");
 }
 
-/** Says that there is a newer engine, or that an older one has clusters. */
-export async function tell() {
+/** Shows a banner if there is a newer engine, or if an older one has saved clusters. */
+export async function showVersionNotice() {
   if (!IS_RELEASED || IS_EMBED) return;
   // Prefetch, because one of the texts is shown when the network is down.
   loadTexts(root.lang);
-  if (location.hash === `#${HANDOVER}`) takeOver().catch(console.warn);
+  if (location.hash === `#${HANDOVER}`) receiveHandover().catch(console.warn);
   const newest = await newestEngine();
-  if (newest > ENGINE) return removeLine || show("older", newest);
+  if (newest > ENGINE) return removeBanner || showBanner("older", newest);
   try {
     const older = [...(await savedClusters()).keys()].find((engine) => engine < ENGINE);
-    if (!older || removeLine || localStorage.getItem(TOLD_OF_CLUSTERS)) return;
-    show("clusters", older, () => localStorage.setItem(TOLD_OF_CLUSTERS, "yes"));
+    if (!older || removeBanner || localStorage.getItem(CLUSTERS_NOTICE_KEY)) return;
+    showBanner("clusters", older, () => localStorage.setItem(CLUSTERS_NOTICE_KEY, "yes"));
   } catch {
     // Without storage there are no clusters.
   }
 }
 
 // Removes the banner. `null` until one was shown.
-let removeLine = null;
+let removeBanner = null;
 
-/** Shows the line below the page, which makes room for it. */
-async function show(text, engine, onClose) {
-  removeLine?.();
+/** Shows the banner at the bottom of the page, and shrinks the page to make room. */
+async function showBanner(text, engine, onClose) {
+  removeBanner?.();
   const box = Object.assign(document.createElement("aside"), { id: "engine-line" });
   Object.assign(box.dataset, { testid: "engine-line", text });
   box.innerHTML = `<style>${STYLE}</style><p role="status"><span></span> <a></a></p>
     <button type="button" class="btn sm"></button>`;
-  const [words, link, close] = box.querySelectorAll("span, a, button");
+  const [label, link, close] = box.querySelectorAll("span, a, button");
   link.hidden = !IS_RELEASED;
   link.href = new URL("../versions.html", import.meta.url);
   if (IS_EMBED) link.target = "_blank";
   const translate = async () => {
     const t = await loadTexts(root.lang);
-    words.textContent = t(`version-${text}`, { engine, current: ENGINE });
+    label.textContent = t(`version-${text}`, { engine, current: ENGINE });
     link.textContent = box.ariaLabel = t("version-all");
     close.textContent = t("version-close");
   };
@@ -217,9 +218,9 @@ async function show(text, engine, onClose) {
     remove();
     onClose?.();
   };
-  removeLine = remove;
+  removeBanner = remove;
   await translate();
-  if (removeLine !== remove) return;
+  if (removeBanner !== remove) return;
   document.body.append(box);
   language.observe(root, { attributeFilter: ["lang"] });
   size.observe(box);

@@ -9,22 +9,22 @@ const ROLES = {
   "lab-worker": ["runner", "trace", "reader"],
 };
 const program = Object.keys(ROLES).find((name) => ROLES[name].includes(role));
-const kept = (self.kept ??= []);
-const first = new Promise((resolve) => {
-  if (kept.length > 0) resolve();
+const buffered = (self.kept ??= []);
+const firstMessage = new Promise((resolve) => {
+  if (buffered.length > 0) resolve();
   // If the compiled program cannot be transferred, an error event without data arrives instead.
   self.onmessage = self.onmessageerror = (event) => {
-    kept.push(event);
+    buffered.push(event);
     resolve();
   };
 });
 try {
   const loading = import(`./${program}.js`);
-  await first;
-  const compiled = kept.shift().data;
+  await firstMessage;
+  const compiled = buffered.shift().data;
   const wasm = compiled ?? fetch(new URL(`./${program}_bg.wasm`, import.meta.url));
   await (await loading).default({ module_or_path: wasm });
-  for (const event of kept.splice(0)) self.onmessage(event);
+  for (const event of buffered.splice(0)) self.onmessage(event);
 } catch (error) {
   postMessage(String(error));
 }

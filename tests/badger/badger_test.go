@@ -1,4 +1,4 @@
-// Package compare does the same to badger and to the kit's map, and compares what they answer.
+// Package compare runs the same operations on Badger and on the kit's in-memory replacement.
 package compare
 
 import (
@@ -17,39 +17,39 @@ import (
 	"raftkit/badger/y"
 )
 
-// A transaction of one of the databases. Each call answers with a text.
+// A transaction on either database. Each method returns its result as a string for comparison.
 type transaction interface {
 	get(key []byte) string
 	set(key, value []byte) string
 	remove(key []byte) string
-	scan(reverse bool, from []byte, most int) string
+	scan(reverse bool, from []byte, limit int) string
 	commit() string
 	discard()
 }
 
-const transactionsMax = 4
+const maxTransactions = 4
 
-func TestTheMapAnswersLikeBadger(t *testing.T) {
+func TestInMemoryStoreMatchesBadger(t *testing.T) {
 	for seed := int64(1); seed <= 4; seed++ {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) { compare(t, rand.New(rand.NewSource(seed))) })
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { compareStores(t, rand.New(rand.NewSource(seed))) })
 	}
 }
 
-func compare(t *testing.T, random *rand.Rand) {
-	real, ours := openReal(t), openKit(t)
+func compareStores(t *testing.T, random *rand.Rand) {
+	real, fake := openReal(t), openKit(t)
 	defer real.Close()
 	var open [][2]transaction
-	both := func(at int, what string, act func(transaction) string) {
+	both := func(at int, operation string, act func(transaction) string) {
 		want, got := act(open[at][0]), act(open[at][1])
 		if want != got {
-			t.Fatalf("transaction %d, %s: badger says %s, and the map %s", at, what, want, got)
+			t.Fatalf("transaction %d, %s: got %s, want %s", at, operation, got, want)
 		}
 	}
 	for step := 0; step < 2_000; step++ {
-		if len(open) == 0 || len(open) < transactionsMax && random.Intn(10) == 0 {
+		if len(open) == 0 || len(open) < maxTransactions && random.Intn(10) == 0 {
 			update := random.Intn(4) > 0
 			open = append(open, [2]transaction{realTxn{real.NewTransaction(update)},
-				kitTxn{ours.NewTransaction(update)}})
+				kitTxn{fake.NewTransaction(update)}})
 		}
 		at, key, value := random.Intn(len(open)), randomKey(random), randomKey(random)
 		switch random.Intn(12) {
@@ -62,9 +62,9 @@ func compare(t *testing.T, random *rand.Rand) {
 		case 7, 8:
 			both(at, fmt.Sprintf("delete %q", key), func(txn transaction) string { return txn.remove(key) })
 		case 9:
-			reverse, most := random.Intn(3) == 0, random.Intn(30)
+			reverse, limit := random.Intn(3) == 0, random.Intn(30)
 			both(at, fmt.Sprintf("scan from %q, reverse %t", key, reverse), func(txn transaction) string {
-				return txn.scan(reverse, key, most)
+				return txn.scan(reverse, key, limit)
 			})
 		case 10:
 			if random.Intn(2) == 0 {
@@ -72,11 +72,11 @@ func compare(t *testing.T, random *rand.Rand) {
 			}
 			open[at][0].discard()
 			open[at][1].discard()
-			both(at, "get at the end", func(txn transaction) string { return txn.get([]byte("a")) })
+			both(at, "get after discard", func(txn transaction) string { return txn.get([]byte("a")) })
 			open = append(open[:at], open[at+1:]...)
 		case 11:
 			if random.Intn(20) == 0 {
-				ingest(t, real, ours, random)
+				ingest(t, real, fake, random)
 			}
 		}
 	}
@@ -86,7 +86,7 @@ func compare(t *testing.T, random *rand.Rand) {
 	}
 }
 
-// randomKey is short, so that keys meet, and sometimes empty or one that badger hides.
+// randomKey returns a short key, so that keys collide. Some are empty or internal to Badger.
 func randomKey(random *rand.Rand) []byte {
 	key := make([]byte, random.Intn(4))
 	for i := range key {
@@ -96,7 +96,7 @@ func randomKey(random *rand.Rand) []byte {
 }
 
 // ingest adds a file with the same rows to both databases.
-func ingest(t *testing.T, real *badger.DB, ours *kit.DB, random *rand.Rand) {
+func ingest(t *testing.T, real *badger.DB, fake *kit.DB, random *rand.Rand) {
 	files := [2]*os.File{}
 	for i := range files {
 		file, err := os.CreateTemp(t.TempDir(), "rows")
@@ -122,10 +122,10 @@ func ingest(t *testing.T, real *badger.DB, ours *kit.DB, random *rand.Rand) {
 	}
 	count, err := real.IngestExternalFiles(files[:1])
 	check(t, err)
-	same, err := ours.IngestExternalFiles(files[1:])
+	same, err := fake.IngestExternalFiles(files[1:])
 	check(t, err)
 	if count != same {
-		t.Fatalf("badger takes %d files, and the map %d", count, same)
+		t.Fatalf("Badger ingested %d files, the kit ingested %d", count, same)
 	}
 }
 
@@ -154,7 +154,7 @@ func openKit(t *testing.T) *kit.DB {
 	return db
 }
 
-// An item is a row of one of the databases.
+// An item is a key-value pair from either database.
 type item interface {
 	Key() []byte
 	ValueCopy([]byte) ([]byte, error)
@@ -163,35 +163,35 @@ type item interface {
 	ValueSize() int
 }
 
-func text(of item) string {
-	value, err := of.ValueCopy(nil)
-	return fmt.Sprintf("%q=%q at %d, %t, %d, %v;", of.Key(), value, of.Version(), of.IsEmpty(),
-		of.ValueSize(), err)
+func formatItem(it item) string {
+	value, err := it.ValueCopy(nil)
+	return fmt.Sprintf("%q=%q at %d, %t, %d, %v;", it.Key(), value, it.Version(), it.IsEmpty(),
+		it.ValueSize(), err)
 }
 
-func failed(err error) string { return fmt.Sprint("error: ", err) }
+func formatError(err error) string { return fmt.Sprint("error: ", err) }
 
 type realTxn struct{ *badger.Txn }
 
 func (txn realTxn) get(key []byte) string {
 	found, err := txn.Get(key)
 	if err != nil {
-		return failed(err)
+		return formatError(err)
 	}
-	return text(found)
+	return formatItem(found)
 }
 
-func (txn realTxn) set(key, value []byte) string { return failed(txn.Set(key, value)) }
-func (txn realTxn) remove(key []byte) string     { return failed(txn.Delete(key)) }
-func (txn realTxn) commit() string               { return failed(txn.Commit()) }
+func (txn realTxn) set(key, value []byte) string { return formatError(txn.Set(key, value)) }
+func (txn realTxn) remove(key []byte) string     { return formatError(txn.Delete(key)) }
+func (txn realTxn) commit() string               { return formatError(txn.Commit()) }
 func (txn realTxn) discard()                     { txn.Discard() }
 
-func (txn realTxn) scan(reverse bool, from []byte, most int) (all string) {
+func (txn realTxn) scan(reverse bool, from []byte, limit int) (all string) {
 	it := txn.NewIterator(badger.IteratorOptions{Reverse: reverse})
 	defer it.Close()
-	for it.Seek(from); it.Valid() && most > 0; it.Next() {
-		all += text(it.Item())
-		most--
+	for it.Seek(from); it.Valid() && limit > 0; it.Next() {
+		all += formatItem(it.Item())
+		limit--
 	}
 	return all
 }
@@ -201,22 +201,22 @@ type kitTxn struct{ *kit.Txn }
 func (txn kitTxn) get(key []byte) string {
 	found, err := txn.Get(key)
 	if err != nil {
-		return failed(err)
+		return formatError(err)
 	}
-	return text(found)
+	return formatItem(found)
 }
 
-func (txn kitTxn) set(key, value []byte) string { return failed(txn.Set(key, value)) }
-func (txn kitTxn) remove(key []byte) string     { return failed(txn.Delete(key)) }
-func (txn kitTxn) commit() string               { return failed(txn.Commit()) }
+func (txn kitTxn) set(key, value []byte) string { return formatError(txn.Set(key, value)) }
+func (txn kitTxn) remove(key []byte) string     { return formatError(txn.Delete(key)) }
+func (txn kitTxn) commit() string               { return formatError(txn.Commit()) }
 func (txn kitTxn) discard()                     { txn.Discard() }
 
-func (txn kitTxn) scan(reverse bool, from []byte, most int) (all string) {
+func (txn kitTxn) scan(reverse bool, from []byte, limit int) (all string) {
 	it := txn.NewIterator(kit.IteratorOptions{Reverse: reverse})
 	defer it.Close()
-	for it.Seek(from); it.Valid() && most > 0; it.Next() {
-		all += text(it.Item())
-		most--
+	for it.Seek(from); it.Valid() && limit > 0; it.Next() {
+		all += formatItem(it.Item())
+		limit--
 	}
 	return all
 }

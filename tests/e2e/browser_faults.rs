@@ -9,7 +9,7 @@ use tests::harness::{
     Fixture, Hosting, ONE_REGION, Options, Page, REPORTS, SUB_PATH, Selector, Server, TIMEOUT, by,
     run_parallel, storage_name, until,
 };
-use types::frame::Life;
+use types::frame::ProcessStatus;
 use types::io::Stop;
 
 /// The content security policy under which the page must run, with no other origins.
@@ -225,7 +225,7 @@ async fn store_panic_shows_as_crash_with_message() -> Result<()> {
                     .iter()
                     .find(|candidate| candidate.id == store)?;
                 match &found.life {
-                    Life::Stopped(Stop::Panic { message }) => Some(message.clone()),
+                    ProcessStatus::Stopped(Stop::Panic { message }) => Some(message.clone()),
                     _ => None,
                 }
             })

@@ -181,9 +181,9 @@ async fn same_faults_without_bug_report_no_violation() -> Result<()> {
             .await?;
         ensure!(later.checks.broken.is_none(), "{:?}", later.checks.broken);
         ensure!(
-            later.checks.judged > 100,
+            later.checks.checked > 100,
             "only {} seen",
-            later.checks.judged
+            later.checks.checked
         );
         page.data_is(&by("check-invariants"), "state", "hold")
             .await?;
@@ -207,7 +207,7 @@ async fn reloads_and_crashes_report_no_violation() -> Result<()> {
             ensure!(page.get("key").await? == Some(round.to_string()));
             let checks = page.frame().await?.checks;
             ensure!(checks.broken.is_none(), "{:?}", checks.broken);
-            ensure!(checks.judged > 50, "only {} seen", checks.judged);
+            ensure!(checks.checked > 50, "only {} seen", checks.checked);
             page.open().await?;
         }
         Ok(())
@@ -218,7 +218,7 @@ async fn reloads_and_crashes_report_no_violation() -> Result<()> {
 async fn wait_for_check(page: &Page, operations: u64) -> Result<Frame> {
     page.frame_with("the history is judged", |frame| {
         let history = &frame.checks.history;
-        (history.judged >= operations && history.behind == 0).then(|| frame.clone())
+        (history.checked >= operations && history.behind == 0).then(|| frame.clone())
     })
     .await
 }
@@ -263,7 +263,7 @@ async fn new_replay_worker_resumes_long_history() -> Result<()> {
         page.act(Action::Workload(Some(workload))).await?;
         page.run(Run::Speed(5_000)).await?;
         // By now the checker state has been saved, and the conductor has dropped the first events.
-        let before = |frame: &Frame| (frame.checks.history.judged >= 1_100).then_some(());
+        let before = |frame: &Frame| (frame.checks.history.checked >= 1_100).then_some(());
         page.frame_with("the history is long", before).await?;
         page.end_replay().await?;
         page.act(Action::Workload(None)).await?;

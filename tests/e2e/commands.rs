@@ -4,7 +4,7 @@
 use anyhow::{Result, ensure};
 use protocol::Run;
 use tests::harness::{Fixture, Page, Selector, StoredRow, TIMEOUT, by, run_parallel, until};
-use types::frame::{Frame, Life};
+use types::frame::{Frame, ProcessStatus};
 use types::id::StoreId;
 use types::time::ClockRate;
 
@@ -110,17 +110,17 @@ async fn in_turn(on: On<'_>, (end, begin): (&str, &str), ways: [By; 6]) -> Resul
     let other = settled(on.1).await?;
     machine(on.1, other.id, end, second).await?;
     machine(on.1, one, begin, back).await?;
-    on.1.wait_for_state(one, &Life::Up).await?;
+    on.1.wait_for_state(one, &ProcessStatus::Up).await?;
     for store in members(on.1, &[one, other.id]).await? {
         later_term(on, store, other.term.get()).await?;
         written(on, store, &format!("{end}-1")).await?;
     }
     machine(on.1, other.id, begin, again).await?;
-    on.1.wait_for_state(other.id, &Life::Up).await?;
+    on.1.wait_for_state(other.id, &ProcessStatus::Up).await?;
     let leader = deposed(on, end, third).await?;
     written(on, other.id, &format!("{end}-2")).await?;
     machine(on.1, leader, begin, last).await?;
-    on.1.wait_for_state(leader, &Life::Up).await?;
+    on.1.wait_for_state(leader, &ProcessStatus::Up).await?;
     written(on, leader, &format!("{end}-3")).await
 }
 
@@ -142,7 +142,7 @@ async fn crash_start_pause_and_resume_via_all_inputs() -> Result<()> {
         in_turn(on, ("crash", "start"), ways("k", "r")).await?;
         in_turn(on, ("pause", "pause"), ways("z", "z")).await?;
         let (one, ..) = followers(&page).await?;
-        for (how, rate) in [(By::Button, ClockRate::HALF), (By::Menu, ClockRate::TRUE)] {
+        for (how, rate) in [(By::Button, ClockRate::HALF), (By::Menu, ClockRate::NORMAL)] {
             machine(&page, one, "slow-clock", how).await?;
             let runs_so = |frame: &Frame| {
                 let mut stores = frame.stores.iter();
@@ -514,7 +514,8 @@ async fn has_disk(on: On<'_>, store: StoreId) -> Result<()> {
 async fn newcomer(page: &Page, before: &[StoreId]) -> Result<StoreId> {
     page.frame_with("there is another store", |frame| {
         let mut stores = frame.stores.iter();
-        let new = stores.find(|store| !before.contains(&store.id) && store.life == Life::Up)?;
+        let new =
+            stores.find(|store| !before.contains(&store.id) && store.life == ProcessStatus::Up)?;
         Some(new.id)
     })
     .await
@@ -535,7 +536,7 @@ async fn stores_are_wiped(on: On<'_>) -> Result<()> {
         let store = store_without_peer(page).await?;
         let before = all(page).await?;
         machine(page, store, "crash", By::Menu).await?;
-        page.wait_for_state(store, &Life::Crashed).await?;
+        page.wait_for_state(store, &ProcessStatus::Crashed).await?;
         machine(page, store, "wipe", how).await?;
         confirm(page).await?;
         let replacement = newcomer(page, &before).await?;

@@ -13,7 +13,7 @@ use tests::harness::{
     Database, Options, Page, Profile, StoredRow, TIMEOUT, by, run_parallel, say, target, until,
 };
 use types::disk::Table;
-use types::frame::{Life, OperationState, StoreFrame};
+use types::frame::{OperationState, ProcessStatus, StoreFrame};
 use types::id::{Cycle, StoreId};
 use types::store::{ColumnFamily, Command};
 use types::view::RowView;
@@ -112,7 +112,8 @@ async fn inspector_rows_match_indexeddb() -> Result<()> {
         page.done(Command::delete("pear")).await?;
         let crashed = page.wait_for_convergence().await?.stores[0].id;
         page.crash(crashed).await?;
-        page.wait_for_state(crashed, &Life::Crashed).await?;
+        page.wait_for_state(crashed, &ProcessStatus::Crashed)
+            .await?;
         page.pause().await?;
         let stores: Vec<StoreId> = page.frame().await?.stores.iter().map(|s| s.id).collect();
         for store in stores {
@@ -221,7 +222,8 @@ async fn crash_one(page: &Page, leader: bool, number: usize) -> Result<(StoreId,
     let victim = until("there is a store to crash", TIMEOUT, || async {
         let first = page.leader().await?.id;
         let frame = page.frame().await?;
-        let fits = |store: &&StoreFrame| store.life == Life::Up && (store.id == first) == leader;
+        let fits =
+            |store: &&StoreFrame| store.life == ProcessStatus::Up && (store.id == first) == leader;
         let mut fitting: Vec<&StoreFrame> = frame.stores.iter().filter(fits).collect();
         if fitting.is_empty() {
             return Ok(None);
@@ -232,7 +234,7 @@ async fn crash_one(page: &Page, leader: bool, number: usize) -> Result<(StoreId,
     });
     let victim = victim.await?;
     page.crash(victim).await?;
-    let dead = page.wait_for_state(victim, &Life::Crashed).await?;
+    let dead = page.wait_for_state(victim, &ProcessStatus::Crashed).await?;
     Ok((victim, dead.writing))
 }
 
@@ -301,7 +303,7 @@ async fn crash_while_writing(least: usize, in_transactions: usize) -> Result<()>
             let crash = crash_one(&page, number % 4 == 0, number).await?;
             crashes.push(crash);
             page.start(crash.0).await?;
-            page.wait_for_state(crash.0, &Life::Up).await?;
+            page.wait_for_state(crash.0, &ProcessStatus::Up).await?;
         }
         writer.progress(BETWEEN_CRASHES).await?;
         let acknowledged = writer.stop().await?;

@@ -7,7 +7,7 @@ use serde_json::json;
 use tests::harness::{
     Database, Fixture, Hosting, Options, Page, Server, TIMEOUT, by, run_parallel, until,
 };
-use types::frame::Life;
+use types::frame::ProcessStatus;
 use types::id::StoreId;
 
 use crate::rows::{at, field, number, press};
@@ -61,7 +61,8 @@ async fn cross_origin_embed_handles_crash_shortcut() -> Result<()> {
         // A frame gets key presses only after a click into it.
         page.click(&at(leader.id)).await?;
         press(&page, "k").await?;
-        page.wait_for_state(leader.id, &Life::Crashed).await?;
+        page.wait_for_state(leader.id, &ProcessStatus::Crashed)
+            .await?;
         let new = page.leader().await?;
         ensure!(new.id != leader.id && new.term > leader.term);
         let name = cluster(&page).await?;
@@ -83,7 +84,7 @@ async fn cross_origin_embed_handles_crash_shortcut() -> Result<()> {
             .await?;
         }
         press(&page, "r").await?;
-        page.wait_for_state(leader.id, &Life::Up).await?;
+        page.wait_for_state(leader.id, &ProcessStatus::Up).await?;
         ensure!(page.get("apple").await?.as_deref() == Some("1"));
         Ok(())
     })

@@ -4,7 +4,7 @@
 use anyhow::{Context as _, Result, ensure};
 use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
 use types::{
-    frame::{Frame, Life},
+    frame::{Frame, ProcessStatus},
     store::Command,
 };
 
@@ -34,7 +34,8 @@ async fn page_explains_finished_and_pending_writes() -> Result<()> {
         let others = page.frame().await?.stores;
         for store in others.iter().filter(|store| store.id != leader) {
             page.crash(store.id).await?;
-            page.wait_for_state(store.id, &Life::Crashed).await?;
+            page.wait_for_state(store.id, &ProcessStatus::Crashed)
+                .await?;
         }
         page.submit(Command::put("colour", "blue"), None).await?;
         // The newest operation comes first.
@@ -57,7 +58,7 @@ async fn vote_and_disabled_command_link_to_causing_crash() -> Result<()> {
         let page = bench.page("&stores=3&replicas=3").await?;
         let first = page.leader().await?.id;
         page.crash(first).await?;
-        page.wait_for_state(first, &Life::Crashed).await?;
+        page.wait_for_state(first, &ProcessStatus::Crashed).await?;
         let second = page.leader().await?.id;
         let stores = page.frame().await?.stores.into_iter().map(|store| store.id);
         let mut others = stores.filter(|id| ![first, second].contains(id));
@@ -106,7 +107,7 @@ async fn simulated_cluster_continues_on_real_disks() -> Result<()> {
         page.crash(leader).await?;
         page.leader().await?;
         page.start(leader).await?;
-        page.wait_for_state(leader, &Life::Up).await?;
+        page.wait_for_state(leader, &ProcessStatus::Up).await?;
         press(&page, "/").await?;
         page.fill(&by("search-text"), "real disks").await?;
         page.click(&by("search-hit").with("hit", "real-disks"))

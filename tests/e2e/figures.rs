@@ -16,7 +16,7 @@ use tests::harness::{
     run_exclusive, run_parallel, say, target,
 };
 use types::verdict::HistoryVerdict;
-use types::{action::Action, frame::Life, store::Command, workload::Workload};
+use types::{action::Action, frame::ProcessStatus, store::Command, workload::Workload};
 
 use crate::own_raft;
 
@@ -281,7 +281,7 @@ async fn measure_first_election_and_store_restart() -> Result<()> {
         for time in 0..times {
             let victim = victims[time % victims.len()];
             page.crash(victim).await?;
-            page.wait_for_state(victim, &Life::Crashed).await?;
+            page.wait_for_state(victim, &ProcessStatus::Crashed).await?;
             restart.push(page.task(RESTART, &[json!(victim.get())]).await?);
         }
         if writing_time().is_none() {

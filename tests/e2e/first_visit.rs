@@ -4,7 +4,7 @@
 use anyhow::{Result, ensure};
 use serde_json::json;
 use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
-use types::frame::{Frame, Life};
+use types::frame::{Frame, ProcessStatus};
 use types::id::StoreId;
 
 use crate::rows::press;
@@ -27,7 +27,7 @@ async fn welcome_suggests_crash_and_closes_on_first_action() -> Result<()> {
         page.data_is(&by("welcome-step"), "step", "crash").await?;
         let leader = page.leader().await?.id;
         page.click(&by("welcome-do")).await?;
-        page.wait_for_state(leader, &Life::Crashed).await?;
+        page.wait_for_state(leader, &ProcessStatus::Crashed).await?;
         gone(&page, "welcome").await
     })
     .await
@@ -84,7 +84,8 @@ async fn search_finds_and_runs_command() -> Result<()> {
         page.fill(&by("search-text"), "crash s3").await?;
         page.find(&by("search-hit").with("hit", "crash")).await?;
         press(&page, ENTER).await?;
-        page.wait_for_state(StoreId::new(3), &Life::Crashed).await?;
+        page.wait_for_state(StoreId::new(3), &ProcessStatus::Crashed)
+            .await?;
         gone(&page, "search").await
     })
     .await

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use anyhow::{Context, Result, ensure};
 use tests::harness::{Page, Selector, TIMEOUT, by, run_parallel, until};
-use types::frame::Life;
+use types::frame::ProcessStatus;
 use types::id::StoreId;
 use types::settings::Settings;
 
@@ -65,7 +65,7 @@ async fn two_stores_can_be_isolated_at_once() -> Result<()> {
             let is_alone = |id| frame.cut.contains(&vec![StoreId::new(id)]);
             let mut stores = frame.stores.iter();
             let last = stores.find(|store| store.id == StoreId::new(5))?;
-            let is_back = last.life == Life::Up && last.incarnation.get() == 2;
+            let is_back = last.life == ProcessStatus::Up && last.incarnation.get() == 2;
             (is_alone(4) && is_alone(5) && is_back).then_some(())
         })
         .await
@@ -154,7 +154,7 @@ async fn wiped_store_keeps_position_and_shows_lost_vote() -> Result<()> {
         let lost = *lost.first().context("nobody follows")?;
         let before = places(&page).await?;
         choose(&page, lost, "menu-crash").await?;
-        page.wait_for_state(lost, &Life::Crashed).await?;
+        page.wait_for_state(lost, &ProcessStatus::Crashed).await?;
         choose(&page, lost, "menu-wipe").await?;
         page.click(&by("confirm-yes")).await?;
         let number = lost.get().to_string();

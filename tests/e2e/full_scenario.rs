@@ -4,7 +4,7 @@
 use anyhow::{Context, Result, ensure};
 use app_logic::commands::MOVE_PEER;
 use tests::harness::{Page, by, run_parallel};
-use types::frame::Life;
+use types::frame::ProcessStatus;
 use types::id::StoreId;
 
 use crate::registry;
@@ -80,7 +80,8 @@ async fn keys_survive_split_faults_peer_move_and_reload() -> Result<()> {
         show(&page, second).await?;
         let crashed = settled(&page).await?.id;
         page.crash(crashed).await?;
-        page.wait_for_state(crashed, &Life::Crashed).await?;
+        page.wait_for_state(crashed, &ProcessStatus::Crashed)
+            .await?;
         let leader = settled(&page).await?.id;
         page.put("zebra", "1").await?;
         // Its peer moves to a store without one, and the disks of the others show that.
@@ -89,7 +90,7 @@ async fn keys_survive_split_faults_peer_move_and_reload() -> Result<()> {
         says_peer(on, leader, crashed, false).await?;
         holds_key(on, target, "zebra").await?;
         page.start(crashed).await?;
-        page.wait_for_state(crashed, &Life::Up).await?;
+        page.wait_for_state(crashed, &ProcessStatus::Up).await?;
         region_row(on, crashed, "region_local_state", "a tombstone", |row| {
             field(row, "state") == Some("Tombstone")
         })

@@ -36,7 +36,7 @@ async fn space_after_click_pauses_without_clicking_again() -> Result<()> {
         focused(&page, "BODY").await?;
         press(&page, " ").await?;
         let paused = |frame: &types::frame::Frame| {
-            (!frame.pace.running && frame.pace.asked_permille == 500).then_some(())
+            (!frame.pace.running && frame.pace.requested_permille == 500).then_some(())
         };
         page.frame_with("time stands", paused).await
     })
@@ -72,7 +72,8 @@ async fn arrow_keys_select_speeds_and_tabs() -> Result<()> {
         focus(&page, "speed-1000").await?;
         press(&page, LEFT).await?;
         focused(&page, "speed-500").await?;
-        let slower = |frame: &types::frame::Frame| (frame.pace.asked_permille == 500).then_some(());
+        let slower =
+            |frame: &types::frame::Frame| (frame.pace.requested_permille == 500).then_some(());
         page.frame_with("time passes at half the speed", slower)
             .await?;
         focus(&page, "tab-raft").await?;

@@ -72,7 +72,7 @@ async fn dropping_append_affects_only_that_message() -> Result<()> {
         page.data_is(&drawn(), "picked", "true").await?;
         page.click(&by("menu-drop")).await?;
         page.frame_with("a person dropped it", |frame| {
-            let by_hand = |lost: &&types::frame::LostMessage| lost.reason == LossReason::Hand;
+            let by_hand = |lost: &&types::frame::LostMessage| lost.reason == LossReason::User;
             let mut lost = frame.lost.iter().filter(by_hand);
             lost.any(|lost| lost.message.id == unlucky.id).then_some(())
         })

@@ -3,7 +3,7 @@
 use anyhow::{Result, bail, ensure};
 use tests::harness::{Page, by, run_parallel};
 use types::action::OperationId;
-use types::frame::{Frame, Life, OperationState, StoreFrame};
+use types::frame::{Frame, OperationState, ProcessStatus, StoreFrame};
 use types::id::StoreId;
 use types::raft::Role;
 use types::store::Command;
@@ -40,7 +40,7 @@ async fn elected_beyond(page: &Page, old: &StoreFrame, far: &[StoreId]) -> Resul
     page.frame_with("the majority elects a leader of its own", |frame| {
         let leads = |store: &&StoreFrame| {
             store.role == Role::Leader
-                && store.life == Life::Up
+                && store.life == ProcessStatus::Up
                 && store.term > old.term
                 && !far.contains(&store.id)
         };

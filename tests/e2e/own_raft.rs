@@ -22,13 +22,13 @@ const LINE: &str = "rf.votedFor = args.CandidateId";
 const ENDS: [(&str, &str); 8] = [
     ("A server panics", "return rf.log[len(rf.log)+3].Term"),
     ("Deadlock", "applyUnderLock is blocked sending on a channel"),
-    ("Deadlock", "rf.mu.Lock() // and nobody unlocks"),
+    ("Deadlock", "rf.mu.Lock() // never unlocked"),
     ("The test times out", "waitForCommit sleeps in a loop"),
     (
         "Out of memory",
         "copies = append(copies, make([]Entry, 1<<18))",
     ),
-    ("Infinite recursion", "func (rf *Raft) callItself"),
+    ("Infinite recursion", "func (rf *Raft) recurseForever"),
     (
         "Followers keep rejecting the same entries",
         "TestStandstill3B",

@@ -103,7 +103,7 @@ async fn compare(count: usize) -> Result<()> {
                     test: run.test,
                     number: run.schedule,
                 },
-                wants_lines: false,
+                include_lines: false,
             })
         };
         let orders: Vec<Vec<u8>> = runs.iter().map(order).collect();

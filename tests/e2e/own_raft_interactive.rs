@@ -13,9 +13,9 @@ use tokio::{
     process::{Child, ChildStdin, ChildStdout, Command},
 };
 use types::{
-    action::{Acted, Action, Misuse},
+    action::{Action, ActionOutcome, Misuse},
     codec,
-    frame::{Frame, Life},
+    frame::{Frame, ProcessStatus},
     id::{RegionId, StoreId},
     raft::Role,
     time::VirtualTime,
@@ -91,8 +91,8 @@ impl Stage {
         }
     }
 
-    async fn act(&mut self, action: Action) -> Result<Result<Acted, Misuse>> {
-        match self.ask(ToConductor::Act { ask: 1, action }).await? {
+    async fn act(&mut self, action: Action) -> Result<Result<ActionOutcome, Misuse>> {
+        match self.ask(ToConductor::Act { id: 1, action }).await? {
             FromConductor::Acted { result, .. } => Ok(result),
             other => bail!("{other:?}"),
         }
@@ -104,7 +104,7 @@ impl Stage {
             to: Goal::Time(VirtualTime::new(ms * 1_000)),
             region: RegionId::new(1),
         };
-        let result = self.replay(ToConductor::Replay { ask: 1, job }).await?;
+        let result = self.replay(ToConductor::Replay { id: 1, job }).await?;
         let broken = result.violation.map(|violation| violation.invariant);
         Ok((*result.frame.context("no frame")?, broken))
     }
@@ -112,8 +112,9 @@ impl Stage {
 
 /// The running leader with the highest term.
 fn leader(frame: &Frame) -> Result<StoreId> {
-    let leads =
-        |store: &&types::frame::StoreFrame| store.role == Role::Leader && store.life == Life::Up;
+    let leads = |store: &&types::frame::StoreFrame| {
+        store.role == Role::Leader && store.life == ProcessStatus::Up
+    };
     let leaders = frame.stores.iter().filter(leads);
     let newest = leaders.max_by_key(|store| store.term);
     newest.map(|store| store.id).context("nobody leads")
@@ -142,7 +143,7 @@ fn command(text: &'static str) -> Action {
 /// Isolates the leader, then crashes and restarts the next one. Returns the observed frames.
 async fn play(stage: &mut Stage) -> Result<Vec<Frame>> {
     let run = SERVERS;
-    stage.replay(ToConductor::Watch { ask: 1, run }).await?;
+    stage.replay(ToConductor::Watch { id: 1, run }).await?;
     let (begin, _) = stage.go(1_500).await?;
     let first = leader(&begin)?;
     stage.act(isolated(&begin, first)).await??;
@@ -169,7 +170,7 @@ async fn play(stage: &mut Stage) -> Result<Vec<Frame>> {
     let has_all = whole
         .stores
         .iter()
-        .all(|store| store.life == Life::Up && store.commit.get() >= 2);
+        .all(|store| store.life == ProcessStatus::Up && store.commit.get() >= 2);
     ensure!(has_all, "{:#?}", whole.stores);
     Ok(vec![begin, parted, written, crashed, whole])
 }
@@ -195,7 +196,7 @@ async fn goes_on_from_a_test(stage: &mut Stage, program: &Path, folder: &Path) -
         entry: 0,
         schedule: Some((TEST_PLACE, 1)),
     };
-    let opened = stage.replay(ToConductor::Watch { ask: 1, run }).await?;
+    let opened = stage.replay(ToConductor::Watch { id: 1, run }).await?;
     let shown = opened.frame.context("no frame")?;
     let store = leader(&shown)?;
     stage.act(Action::Crash { store }).await??;
@@ -228,7 +229,10 @@ async fn interactive_session_is_deterministic() -> Result<()> {
         ensure!(earlier.stores == first[1].stores);
         stage.act(Action::Heal).await??;
         let (other, _) = stage.go(5_000).await?;
-        ensure!(other.blocked.is_empty() && other.stores.iter().all(|one| one.life == Life::Up));
+        ensure!(
+            other.blocked.is_empty()
+                && other.stores.iter().all(|one| one.life == ProcessStatus::Up)
+        );
         goes_on_from_a_test(&mut stage, &program, folder.path()).await
     })
     .await
@@ -313,7 +317,7 @@ async fn violation_stops_interactive_servers() -> Result<()> {
         let program = build(folder.path(), Some(NO_STEP_DOWN)).await?;
         let mut stage = Stage::open(&program).await?;
         let run = SERVERS;
-        stage.replay(ToConductor::Watch { ask: 1, run }).await?;
+        stage.replay(ToConductor::Watch { id: 1, run }).await?;
         let (begin, _) = stage.go(1_500).await?;
         let first = leader(&begin)?;
         stage.act(isolated(&begin, first)).await??;

@@ -37,10 +37,12 @@ async fn trace_frames_match_native_frames() -> Result<()> {
             entry: 0,
             schedule: None,
         };
-        let watch = ToConductor::Watch { ask: 1, run };
+        let watch = ToConductor::Watch { id: 1, run };
         let question = StageRequest::Conductor(Box::new(watch.clone()));
         let question = codec::encode(&ToLab::Stage(0, question));
-        let answer = Player::default().answer(watch).context("no answer")?;
+        let answer = Player::default()
+            .handle_message(watch)
+            .context("no answer")?;
         let has_frame = |result: &ReplayResult| result.frame.is_some();
         ensure!(
             matches!(&answer, FromConductor::Replay { result: Ok(it), .. } if has_frame(it)),

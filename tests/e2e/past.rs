@@ -7,7 +7,7 @@ use protocol::Run;
 use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
 use types::{
     action::Action,
-    frame::{Frame, Life},
+    frame::{Frame, ProcessStatus},
     id::StoreId,
     raft::{LogIndex, Role},
     scheduler::OperatorRequest,
@@ -239,7 +239,11 @@ async fn timeline_click_shows_former_leader() -> Result<()> {
         page.data_is(&leader, "life", "up").await?;
         // The past cannot be changed.
         press(&page, "k").await?;
-        ensure!(page.wait_for_state(first.id, &Life::Crashed).await.is_ok());
+        ensure!(
+            page.wait_for_state(first.id, &ProcessStatus::Crashed)
+                .await
+                .is_ok()
+        );
         page.data_is(&leader, "life", "up").await?;
         press(&page, " ").await?;
         page.data_is(&leader, "life", "crashed").await?;
@@ -256,7 +260,7 @@ async fn why_explains_leadership_and_shows_each_reason() -> Result<()> {
         let page = bench.page("&stores=5&replicas=5").await?;
         let first = page.leader().await?.id;
         page.crash(first).await?;
-        page.wait_for_state(first, &Life::Crashed).await?;
+        page.wait_for_state(first, &ProcessStatus::Crashed).await?;
         let second = page.leader().await?.id;
         select(&page, second).await?;
         page.click(&by("why-ask")).await?;
@@ -287,7 +291,9 @@ async fn opening_recording_preserves_own_cluster() -> Result<()> {
         let teacher = bench.page("&stores=5&replicas=5").await?;
         let first = teacher.leader().await?.id;
         teacher.crash(first).await?;
-        teacher.wait_for_state(first, &Life::Crashed).await?;
+        teacher
+            .wait_for_state(first, &ProcessStatus::Crashed)
+            .await?;
         teacher.leader().await?;
         teacher.pause().await?;
         let end = teacher.hashes().await?;
@@ -340,7 +346,9 @@ async fn share_link_opens_same_moment() -> Result<()> {
         let teacher = bench.page("&stores=5&replicas=5").await?;
         let first = teacher.leader().await?.id;
         teacher.crash(first).await?;
-        teacher.wait_for_state(first, &Life::Crashed).await?;
+        teacher
+            .wait_for_state(first, &ProcessStatus::Crashed)
+            .await?;
         teacher.leader().await?;
         teacher.pause().await?;
         let moment = teacher.hashes().await?;
@@ -371,7 +379,9 @@ async fn share_link_opens_same_moment() -> Result<()> {
             })
             .await?;
         ensure!(frame.stores.len() == 5, "{} stores", frame.stores.len());
-        student.wait_for_state(first, &Life::Crashed).await?;
+        student
+            .wait_for_state(first, &ProcessStatus::Crashed)
+            .await?;
         student.put("key", "1").await
     })
     .await

@@ -2,7 +2,7 @@
 
 use anyhow::{Context, Result, ensure};
 use tests::harness::{TIMEOUT, by, run_parallel, until};
-use types::{frame::Life, id::StoreId};
+use types::{frame::ProcessStatus, id::StoreId};
 
 use crate::rows::{On, at, choose, field, follower, rows_of};
 
@@ -34,14 +34,14 @@ async fn crash_before_vote_persists_no_vote() -> Result<()> {
         })
         .await?;
         choose(&page, voter, "menu-campaign").await?;
-        page.wait_for_state(voter, &Life::Crashed).await?;
+        page.wait_for_state(voter, &ProcessStatus::Crashed).await?;
         page.find(&by("notice").with("notice", "Crashed")).await?;
         page.click(&by("dock-events")).await?;
         page.find(&by("fact").with("fact", "crashed")).await?;
         let after = hard_state(on, voter).await?;
         ensure!(after == before, "{before:?} became {after:?}");
         choose(&page, voter, "menu-start").await?;
-        page.wait_for_state(voter, &Life::Up).await?;
+        page.wait_for_state(voter, &ProcessStatus::Up).await?;
         page.put("key", "2").await
     })
     .await

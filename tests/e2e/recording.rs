@@ -15,7 +15,7 @@ use tests::harness::{
     until,
 };
 use types::action::Action;
-use types::frame::{Life, StoreFrame};
+use types::frame::{ProcessStatus, StoreFrame};
 use types::id::StoreId;
 use types::raft::Role;
 use types::settings::Settings;
@@ -100,11 +100,11 @@ async fn story(page: &Page) -> Result<()> {
     let first = page.leader().await?.id;
     page.put("one", "1").await?;
     page.crash(first).await?;
-    page.wait_for_state(first, &Life::Crashed).await?;
+    page.wait_for_state(first, &ProcessStatus::Crashed).await?;
     page.leader().await?;
     page.put("two", "2").await?;
     page.start(first).await?;
-    page.wait_for_state(first, &Life::Up).await?;
+    page.wait_for_state(first, &ProcessStatus::Up).await?;
     let leader = page.leader().await?.id;
     let stores: Vec<StoreId> = page.frame().await?.stores.iter().map(|s| s.id).collect();
     let others = stores

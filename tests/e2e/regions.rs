@@ -3,7 +3,7 @@
 use anyhow::{Context, Result, ensure};
 use serde::Deserialize;
 use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
-use types::frame::Life;
+use types::frame::ProcessStatus;
 use types::id::StoreId;
 
 use crate::rows::{
@@ -79,7 +79,10 @@ async fn added_peer_receives_region_data() -> Result<()> {
         led(&page).await?;
         page.put("apple", "1").await?;
         let without = page.frame_with("a store has no peer", |frame| {
-            let mut stores = frame.stores.iter().filter(|store| store.life == Life::Up);
+            let mut stores = frame
+                .stores
+                .iter()
+                .filter(|store| store.life == ProcessStatus::Up);
             stores
                 .find(|store| store.peer.is_none())
                 .map(|store| store.id)
@@ -166,7 +169,7 @@ async fn second_region_accepts_writes_after_leader_crash() -> Result<()> {
         show(&page, second).await?;
         let old = led(&page).await?;
         page.crash(old).await?;
-        page.wait_for_state(old, &Life::Crashed).await?;
+        page.wait_for_state(old, &ProcessStatus::Crashed).await?;
         page.frame_with("another store leads the second region", |frame| {
             leader(frame).filter(|new| *new != old)
         })

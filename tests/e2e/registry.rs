@@ -141,7 +141,7 @@ async fn runs_each_command(page: &Page, is_live: bool) -> Result<()> {
         scenario::run(&written, RULE_REGISTRIES, |_| ())?;
     }
     let mut playback = Playback::<Server>::new(recording, RULE_REGISTRIES);
-    playback.go(Goal::Time(playback.span().1))?;
+    playback.seek(Goal::Time(playback.span().1))?;
     ensure!(playback.matches_recording(), "the replay is another run");
     continues(page).await
 }

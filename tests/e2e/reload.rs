@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use tests::harness::{Database, Page, by, run_exclusive, run_parallel, storage_name};
 use types::action::Action;
 use types::disk::Table;
-use types::frame::Life;
+use types::frame::ProcessStatus;
 use types::id::StoreId;
 use types::io::Stop;
 use types::time::US_PER_MS;
@@ -79,7 +79,7 @@ async fn reopened_tab_restores_cluster() -> Result<()> {
         );
         let store = after.stores.iter().find(|store| store.id == crashed);
         let life = &store.context("a store vanished")?.life;
-        ensure!(*life == Life::Crashed, "{crashed} is {life:?}");
+        ensure!(*life == ProcessStatus::Crashed, "{crashed} is {life:?}");
         page.leader().await?;
         ensure!(page.get("kept").await?.as_deref() == Some("1"));
         ensure!(page.get("kept too").await?.as_deref() == Some("2"));
@@ -140,9 +140,9 @@ async fn cluster_reaches_requested_speed() -> Result<()> {
             page.run(Run::Speed(asked)).await?;
             let what = format!("{asked} thousandths of real time are reached");
             page.frame_with(&what, |frame| {
-                let reached = frame.pace.reached_permille;
+                let reached = frame.pace.actual_permille;
                 let near = reached >= asked * 8 / 10 && reached <= asked * 12 / 10;
-                (frame.pace.asked_permille == asked && near).then_some(())
+                (frame.pace.requested_permille == asked && near).then_some(())
             })
             .await?;
         }
@@ -166,7 +166,7 @@ async fn store_with_deleted_database_reports_it_and_does_not_vote() -> Result<()
         page.put("kept", "1").await?;
         let lost = page.wait_for_convergence().await?.stores[0].id;
         page.crash(lost).await?;
-        page.wait_for_state(lost, &Life::Crashed).await?;
+        page.wait_for_state(lost, &ProcessStatus::Crashed).await?;
         let database = Database::of(&bench.cluster("c"), lost);
         let _: Value = page
             .task(DELETE_DATABASE, &[json!(database.name())])
@@ -177,7 +177,8 @@ async fn store_with_deleted_database_reports_it_and_does_not_vote() -> Result<()
             table: Table::Meta,
             reason: "the whole database is gone".to_owned(),
         };
-        page.wait_for_state(lost, &Life::Stopped(gone)).await?;
+        page.wait_for_state(lost, &ProcessStatus::Stopped(gone))
+            .await?;
         ensure!(page.get("kept").await?.as_deref() == Some("1"));
         Ok(())
     })
@@ -206,7 +207,7 @@ async fn store_with_emptied_database_does_not_vote() -> Result<()> {
         let (emptied, deleted) = (stores[0].id, stores[1].id);
         for (store, script) in [(emptied, EMPTY_DATABASE), (deleted, DELETE_DATABASE)] {
             page.crash(store).await?;
-            page.wait_for_state(store, &Life::Crashed).await?;
+            page.wait_for_state(store, &ProcessStatus::Crashed).await?;
             let database = Database::of(&bench.cluster("c"), store);
             let _: Value = page.task(script, &[json!(database.name())]).await?;
         }
@@ -219,7 +220,8 @@ async fn store_with_emptied_database_does_not_vote() -> Result<()> {
                 table: Table::Meta,
                 reason: format!("the whole database is {reason}"),
             };
-            page.wait_for_state(store, &Life::Stopped(stop)).await?;
+            page.wait_for_state(store, &ProcessStatus::Stopped(stop))
+                .await?;
         }
         ensure!(page.get("kept").await?.as_deref() == Some("1"));
         Ok(())

@@ -5,7 +5,7 @@ use anyhow::{Context, Result};
 use serde_json::{Value, json};
 use tests::harness::{Database, Fixture, Page, SIMULATED, Selector, StoredRow, TIMEOUT, by, until};
 use types::disk::{FieldValue, RowKey};
-use types::frame::{Frame, Life, StoreFrame};
+use types::frame::{Frame, ProcessStatus, StoreFrame};
 use types::id::{PeerId, RegionId, StoreId};
 use types::raft::Role;
 use types::view::RowView;
@@ -18,7 +18,7 @@ pub(crate) const KEY: &str = "m";
 /// The leader of the region that is shown.
 pub(crate) fn leader(frame: &Frame) -> Option<StoreId> {
     let leads = |store: &&types::frame::StoreFrame| {
-        store.peer.is_some() && store.role == Role::Leader && store.life == Life::Up
+        store.peer.is_some() && store.role == Role::Leader && store.life == ProcessStatus::Up
     };
     let newest = frame.stores.iter().filter(leads);
     newest.max_by_key(|store| store.term).map(|store| store.id)
@@ -194,7 +194,7 @@ pub(crate) async fn settled(page: &Page) -> Result<StoreFrame> {
     page.frame_with("the region has a leader that is followed", |frame| {
         let members = || frame.stores.iter().filter(|store| store.peer.is_some());
         let newest = members().map(|store| store.term).max()?;
-        let is_up = |store: &&StoreFrame| store.life == Life::Up && store.term == newest;
+        let is_up = |store: &&StoreFrame| store.life == ProcessStatus::Up && store.term == newest;
         let leads = |store: &&StoreFrame| is_up(store) && store.role == Role::Leader;
         let leader = members().find(leads)?;
         let follows = |store: &StoreFrame| store.leader == Some(leader.id);
@@ -209,7 +209,7 @@ pub(crate) async fn settled(page: &Page) -> Result<StoreFrame> {
 /// count as running.
 pub(crate) async fn members(page: &Page, not: &[StoreId]) -> Result<Vec<StoreId>> {
     let frame = page.frame().await?;
-    let lives = |store: &StoreFrame| matches!(store.life, Life::Up | Life::Late);
+    let lives = |store: &StoreFrame| matches!(store.life, ProcessStatus::Up | ProcessStatus::Late);
     let runs = |store: &&StoreFrame| lives(store) && store.peer.is_some();
     let ids = frame.stores.iter().filter(runs).map(|store| store.id);
     Ok(ids.filter(|store| !not.contains(store)).collect())
@@ -219,7 +219,7 @@ pub(crate) async fn members(page: &Page, not: &[StoreId]) -> Result<Vec<StoreId>
 pub(crate) async fn store_without_peer(page: &Page) -> Result<StoreId> {
     page.frame_with("a store has no peer", |frame| {
         let mut stores = frame.stores.iter();
-        let free = |store: &&StoreFrame| store.life == Life::Up && store.peer.is_none();
+        let free = |store: &&StoreFrame| store.life == ProcessStatus::Up && store.peer.is_none();
         stores.find(free).map(|store| store.id)
     })
     .await

@@ -3,7 +3,7 @@
 use anyhow::{Result, ensure};
 use serde_json::json;
 use tests::harness::{Options, Page, SIMULATED, TIMEOUT, by, run_parallel, until};
-use types::frame::Life;
+use types::frame::ProcessStatus;
 
 use crate::recording::downloaded;
 
@@ -35,7 +35,7 @@ async fn run_round_trips_through_scenario_file() -> Result<()> {
         page.open().await?;
         let first = page.leader().await?.id;
         page.crash(first).await?;
-        page.wait_for_state(first, &Life::Crashed).await?;
+        page.wait_for_state(first, &ProcessStatus::Crashed).await?;
         page.click(&by("share-open")).await?;
         page.click(&by("share-scenario")).await?;
         let text = std::fs::read_to_string(downloaded(folder.path()).await?)?;

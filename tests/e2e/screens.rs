@@ -8,7 +8,7 @@ use protocol::SCENES;
 use serde_json::{Value, json};
 use tests::harness::{Kind, Page, TIMEOUT, by, run_parallel, until};
 use types::{
-    frame::{Frame, Life, StoreFrame},
+    frame::{Frame, ProcessStatus, StoreFrame},
     raft::Role,
 };
 
@@ -215,7 +215,7 @@ async fn disturbed(
     // Only three of the stores vote now.
     let leader = settled(page).await?.id;
     page.crash(leader).await?;
-    page.wait_for_state(leader, &Life::Crashed).await?;
+    page.wait_for_state(leader, &ProcessStatus::Crashed).await?;
     settled(page).await?;
     look("crash", ".stage").await
 }

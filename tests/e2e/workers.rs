@@ -9,7 +9,7 @@ use tests::harness::{
     Database, Hosting, Options, Page, TIMEOUT, by, run_exclusive, run_parallel, say, storage_name,
     until,
 };
-use types::frame::{Life, OperationState};
+use types::frame::{OperationState, ProcessStatus};
 use types::id::StoreId;
 use types::store::Command;
 use types::time::US_PER_MS;
@@ -56,7 +56,9 @@ const FIRST_READ: &str = r"
 ";
 
 async fn late(page: &Page, store: StoreId) -> Result<()> {
-    page.wait_for_state(store, &Life::Late).await.map(drop)
+    page.wait_for_state(store, &ProcessStatus::Late)
+        .await
+        .map(drop)
 }
 
 /// Waits until the worker of a crashed store has ended. In Firefox, ending a nested worker blocks
@@ -111,7 +113,7 @@ async fn hung_leader_does_not_block_cluster_or_page() -> Result<()> {
         let hanging = then.stores.iter().find(|candidate| candidate.id == store);
         let life = &hanging.context("a store vanished")?.life;
         ensure!(
-            *life == Life::Late,
+            *life == ProcessStatus::Late,
             "the put came back when {store} was {life:?} again"
         );
         let longest: f64 = page.script("return window.e2eGaps.longest", &[]).await?;
@@ -122,7 +124,7 @@ async fn hung_leader_does_not_block_cluster_or_page() -> Result<()> {
             longest < RESPONSIVE_MS,
             "the page was blocked for {longest:.0} ms"
         );
-        page.wait_for_state(store, &Life::Up).await?;
+        page.wait_for_state(store, &ProcessStatus::Up).await?;
         // The list of events shows the reason for the election.
         page.click(&by("dock-events")).await?;
         let reason = by("late").with("store", &store.get().to_string());
@@ -170,7 +172,7 @@ async fn killed_worker_cannot_write_after_successor_reads() -> Result<()> {
             begun.elapsed().as_secs_f32(),
             if first { "was there" } else { "was not there" }
         ));
-        page.wait_for_state(store, &Life::Up).await?;
+        page.wait_for_state(store, &ProcessStatus::Up).await?;
         // This test needs a fixed duration: if the old worker still ran, it would have written by
         // now.
         let over = Duration::from_millis(u64::from(SHORT_LOOP_MS) + 1_000);
@@ -197,7 +199,7 @@ async fn cluster_progresses_while_main_thread_is_blocked() -> Result<()> {
         page.put("before", "1").await?;
         page.pause().await?;
         page.crash(old.id).await?;
-        page.wait_for_state(old.id, &Life::Crashed).await?;
+        page.wait_for_state(old.id, &ProcessStatus::Crashed).await?;
         ended(&page, &bench.cluster("c"), old.id).await?;
         let put = json!({ "Put": { "key": b"meanwhile".to_vec(), "value": b"2".to_vec() } });
         let submit = json!({ "Submit": { "command": put, "via": null } });
@@ -283,7 +285,7 @@ async fn replay_job_fails_when_its_worker_cannot_load() -> Result<()> {
             ..Hosting::default()
         });
         let page = bench.page("").await?;
-        let result = page.replay(ReplayJob::Film).await?;
+        let result = page.replay(ReplayJob::Frames).await?;
         ensure!(
             matches!(result, Err(ReplayError::Ended { .. })),
             "{result:?}"

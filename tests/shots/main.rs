@@ -11,7 +11,7 @@ use tests::harness::{
     Kind, ONE_REGION, Options, Page, TIMEOUT, by, run_exclusive, say, target, until,
 };
 use types::action::Action;
-use types::frame::{Frame, Life, StoreFrame};
+use types::frame::{Frame, ProcessStatus, StoreFrame};
 use types::id::StoreId;
 use types::raft::{MessageKind, Role};
 use types::scheduler::OperatorRequest;
@@ -113,7 +113,7 @@ async fn all_scenes(scene: &Scene) -> Result<()> {
     page.play().await?;
     let old = page.leader().await?;
     page.crash(old.id).await?;
-    page.wait_for_state(old.id, &Life::Crashed).await?;
+    page.wait_for_state(old.id, &ProcessStatus::Crashed).await?;
     page.leader().await?;
     page.put("after", "a crash").await?;
     scene.shoot("crashed").await?;
@@ -418,7 +418,7 @@ async fn capture_embed() -> Result<()> {
                 busy(page).await?;
                 scene.shoot("embed").await?;
                 page.crash(leader).await?;
-                page.wait_for_state(leader, &Life::Crashed).await?;
+                page.wait_for_state(leader, &ProcessStatus::Crashed).await?;
                 page.leader().await?;
                 scene.shoot("embed-crashed").await?;
                 page.start(leader).await?;

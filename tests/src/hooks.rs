@@ -3,9 +3,9 @@
 
 use std::{cell::RefCell, collections::BTreeMap, rc::Rc};
 
-use app::platform::hooks::{FIRST, PORT};
+use app::platform::hooks::{FIRST_REQUEST_ID, PORT};
 use js_sys::{ArrayBuffer, Function, Object, Promise, Reflect, Uint8Array};
-use protocol::{AskId, BUILD, FromConductor, ToConductor};
+use protocol::{BUILD, FromConductor, RequestId, ToConductor};
 use serde::{Serialize, de::DeserializeOwned};
 use types::{codec, frame::Frame};
 use wasm_bindgen::{JsCast, JsValue, closure::Closure};
@@ -13,8 +13,8 @@ use wasm_bindgen::{JsCast, JsValue, closure::Closure};
 /// A request that waits for its answer.
 #[derive(Default)]
 struct Waiting {
-    next: AskId,
-    resolvers: BTreeMap<AskId, Function>,
+    next: RequestId,
+    resolvers: BTreeMap<RequestId, Function>,
 }
 
 /// The connection through the page.
@@ -33,18 +33,12 @@ pub fn install() {
         waiting: Rc::default(),
     };
     let object = Object::new();
-    port.method(&object, "act", |ask, action| ToConductor::Act {
-        ask,
-        action,
-    });
-    port.method(&object, "query", |ask, query| ToConductor::Query {
-        ask,
+    port.method(&object, "act", |id, action| ToConductor::Act { id, action });
+    port.method(&object, "query", |id, query| ToConductor::Query {
+        id,
         query,
     });
-    port.method(&object, "replay", |ask, job| ToConductor::Replay {
-        ask,
-        job,
-    });
+    port.method(&object, "replay", |id, job| ToConductor::Replay { id, job });
     port.order(&object, "endReplay", |()| ToConductor::EndReplay);
     port.order(&object, "run", ToConductor::Run);
     port.order(&object, "hook", ToConductor::Hook);
@@ -78,14 +72,14 @@ impl Port {
 
     fn receive(&self, bytes: &ArrayBuffer) {
         match read(bytes) {
-            Some(FromConductor::Acted { ask, result }) => self.resolve(ask, &result),
-            Some(FromConductor::Answer { ask, result }) => self.resolve(ask, &result),
-            Some(FromConductor::Replay { ask, result }) => self.resolve(ask, &result),
+            Some(FromConductor::Acted { id, result }) => self.resolve(id, &result),
+            Some(FromConductor::Answer { id, result }) => self.resolve(id, &result),
+            Some(FromConductor::Replay { id, result }) => self.resolve(id, &result),
             _ => {}
         }
     }
 
-    fn resolve<T: Serialize>(&self, ask: AskId, result: &T) {
+    fn resolve<T: Serialize>(&self, ask: RequestId, result: &T) {
         let resolver = self.waiting.borrow_mut().resolvers.remove(&ask);
         if let Some(resolver) = resolver {
             let _ = resolver.call1(&JsValue::NULL, &JsValue::from_str(&json(result)));
@@ -96,7 +90,7 @@ impl Port {
         &self,
         object: &Object,
         name: &str,
-        message: fn(AskId, T) -> ToConductor,
+        message: fn(RequestId, T) -> ToConductor,
     ) {
         let port = self.clone();
         let method = Closure::<dyn Fn(String) -> Promise>::new(move |text: String| {
@@ -106,8 +100,8 @@ impl Port {
             };
             let ask = {
                 let mut waiting = port.waiting.borrow_mut();
-                waiting.next = (waiting.next + 1) & !FIRST;
-                FIRST | waiting.next
+                waiting.next = (waiting.next + 1) & !FIRST_REQUEST_ID;
+                FIRST_REQUEST_ID | waiting.next
             };
             let promise = Promise::new(&mut |resolve, _| {
                 port.waiting.borrow_mut().resolvers.insert(ask, resolve);

@@ -13,6 +13,6 @@ fn fresh_seeds_match_native_hashes() {
         "run `cargo test -p simulator --test fresh` before this suite is built"
     );
     for run in runs {
-        assert_eq!(Run::of(run.seed), run);
+        assert_eq!(Run::from_seed(run.seed), run);
     }
 }

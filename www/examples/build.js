@@ -1,8 +1,8 @@
 // Generates the HTML for the chosen embed, and previews it.
 import { loadTexts, preferredLang } from "../texts.js";
 
-const find = (id) => document.getElementById(id);
-const [choices, lines, copied] = [find("choices"), find("lines"), find("copied")];
+const byId = (id) => document.getElementById(id);
+const [choices, lines, copied] = [byId("choices"), byId("lines"), byId("copied")];
 const texts = loadTexts((document.documentElement.lang = preferredLang()));
 
 function update() {
@@ -19,23 +19,23 @@ function update() {
     if (name === "paused") embed.toggleAttribute(name, true);
     else if (value) embed.setAttribute(name, value);
   }
-  const chosen = (list) => [...list.querySelectorAll(":checked")].map((box) => box.value);
-  const parts = chosen(find("parts"));
+  const checkedValues = (list) => [...list.querySelectorAll(":checked")].map((box) => box.value);
+  const parts = checkedValues(byId("parts"));
   if (parts.length) embed.setAttribute("show", parts.join(" "));
-  const allowed = find("allowed");
+  const allowed = byId("allowed");
   if (allowed.querySelector(":not(:checked)[type=checkbox]")) {
-    embed.setAttribute("allow", chosen(allowed).join(" ") || "none");
+    embed.setAttribute("allow", checkedValues(allowed).join(" ") || "none");
   }
   const script = new URL("../embed.js", location.href).href;
   const element = embed.outerHTML.replaceAll('=""', "");
   lines.textContent = `<script src="${script}" defer></script>\n${element}`;
   copied.textContent = "";
-  find("shown").replaceChildren(embed);
+  byId("shown").replaceChildren(embed);
 }
 
 choices.addEventListener("change", update);
 choices.addEventListener("submit", (event) => event.preventDefault());
-find("copy").addEventListener("click", async () => {
+byId("copy").addEventListener("click", async () => {
   await navigator.clipboard.writeText(lines.textContent);
   copied.textContent = (await texts)("builder-copied");
 });

@@ -13,8 +13,8 @@ type Assignment struct {
 	// delimited by spaces: " Raft.votedFor ". Replacing a whole struct is written " Log. ". The
 	// list includes GetState if that method reads one of the fields.
 	Fields string
-	// IsFirst is true if the statement runs only in Make, before the server is shared.
-	IsFirst bool
+	// OnlyInMake is true if the statement runs only in Make, before the server is shared.
+	OnlyInMake bool
 }
 
 var (
@@ -23,17 +23,17 @@ var (
 	// VoteField is the field in which the vote handler stores the candidate's ID, for example "
 	// Raft.choice ".
 	VoteField string
-	// partsOf holds, for each assignment, a bitmask of the state parts that it can change.
-	partsOf []uint8
+	// assignmentParts holds, for each assignment, a bitmask of the state parts that it can change.
+	assignmentParts []uint8
 )
 
-// changed tracks which assignments have changed a server since its last state line.
-type changed struct {
+// changeTracker tracks which assignments have changed a server since its last state line.
+type changeTracker struct {
 	numbers numbers // after the last assignment
-	log     shapeOfLog
-	by      [partCount]cause
-	// certainty is the confidence that the assignment in by[logPart] changed the log.
-	certainty int
+	log     logFingerprint
+	causes  [partCount]cause
+	// confidence is the confidence that the assignment in causes[logPart] changed the log.
+	confidence int
 }
 
 // A cause is an assignment that changed a part.
@@ -42,51 +42,51 @@ type cause struct {
 	stack      *callStack
 }
 
-func (c *changed) forget() {
-	c.certainty = 0
-	for i := range c.by {
-		c.by[i].assignment = 0
+func (c *changeTracker) reset() {
+	c.confidence = 0
+	for i := range c.causes {
+		c.causes[i].assignment = 0
 	}
 }
 
 func (c *cause) set(assignment int) {
-	*c = cause{assignment + 1, stackAbove(3)} // skip the kit's own frames
+	*c = cause{assignment + 1, captureStack(3)} // skip the kit's own frames
 }
 
-// markAssignments computes partsOf for this server type.
+// markAssignments computes assignmentParts for this server type.
 func (l *layout) markAssignments() {
-	partsOf = make([]uint8, len(Assignments))
+	assignmentParts = make([]uint8, len(Assignments))
 	mark := func(which part, names ...string) {
 		for i, assignment := range Assignments {
 			for _, name := range names {
 				if strings.Contains(assignment.Fields, name) {
-					partsOf[i] |= 1 << which
+					assignmentParts[i] |= 1 << which
 				}
 			}
 		}
 	}
-	for _, one := range l.named() {
-		if one.field != nil {
-			mark(one.part, ownersOf(l.goType, one.field.path)...)
+	for _, named := range l.namedFields() {
+		if named.field != nil {
+			mark(named.part, qualifiedFields(l.goType, named.field.path)...)
 		}
 	}
 	if l.log != nil {
-		entry, _ := pointedTo(l.log.field.goType.Elem())
+		entry, _ := derefType(l.log.field.goType.Elem())
 		for i := 0; entry.Kind() == reflect.Struct && i < entry.NumField(); i++ {
-			mark(logPart, ownersOf(entry, entry.Field(i).Name)...)
+			mark(logPart, qualifiedFields(entry, entry.Field(i).Name)...)
 		}
 	}
 	mark(termPart, " GetState ")
-	mark(leadsPart, " GetState ")
+	mark(leaderPart, " GetState ")
 }
 
-// ownersOf returns the fields along path in the format of Assignment.Fields. It returns nil if any
-// of them belongs to another package, where assignments are not instrumented.
-func ownersOf(goType reflect.Type, path string) (all []string) {
-	home := goType.PkgPath()
+// qualifiedFields returns the fields along path in the format of Assignment.Fields. It returns nil
+// if any of them belongs to another package, where assignments are not instrumented.
+func qualifiedFields(goType reflect.Type, path string) (all []string) {
+	pkgPrefix := goType.PkgPath()
 	for _, name := range strings.Split(path, ".") {
-		goType, _ = pointedTo(goType)
-		if other := goType.PkgPath(); other != "" && other != home {
+		goType, _ = derefType(goType)
+		if other := goType.PkgPath(); other != "" && other != pkgPrefix {
 			return nil
 		}
 		owner, _, _ := strings.Cut(goType.Name(), "[")
@@ -106,11 +106,11 @@ func ownersOf(goType reflect.Type, path string) (all []string) {
 //
 //go:nosplit
 func Assigned(to any, assignment int) {
-	if assignment >= len(partsOf) || partsOf[assignment] == 0 || isAsking {
+	if assignment >= len(assignmentParts) || assignmentParts[assignment] == 0 || isInspecting {
 		return
 	}
-	isKept = 1
-	compare((*[2]unsafe.Pointer)(unsafe.Pointer(&to))[1], assignment)
+	preemptionDisabled = 1
+	detectChanges((*[2]unsafe.Pointer)(unsafe.Pointer(&to))[1], assignment)
 }
 
 // AssignedIn is like Assigned, for an assignment in a condition. It returns condition.
@@ -121,22 +121,22 @@ func AssignedIn(condition bool, to any, assignment int) bool {
 	return condition
 }
 
-func compare(to unsafe.Pointer, assignment int) {
+func detectChanges(to unsafe.Pointer, assignment int) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
-	for _, p := range entered {
-		p.compare(assignment)
+	for _, p := range activePeers {
+		p.detectChanges(assignment)
 	}
 	for _, s := range running {
 		if s.contains(to) {
-			s.findMain()
-			s.compare(assignment)
+			s.updateMainMutex()
+			s.detectChanges(assignment)
 			return
 		}
 	}
 	// The pointer is nil or has no known owner (a log entry, say), so check every server.
 	for _, s := range running {
-		s.compare(assignment)
+		s.detectChanges(assignment)
 	}
 }
 
@@ -151,51 +151,51 @@ func (s *Server) contains(to unsafe.Pointer) bool {
 	if s.layout.log == nil {
 		return false
 	}
-	way := s.layout.log.field.offsets
-	part := field{offsets: way[:len(way)-1]}
+	offsets := s.layout.log.field.offsets
+	part := field{offsets: offsets[:len(offsets)-1]}
 	address := part.address(s.raft)
-	return len(way) > 1 && address != nil && *(*unsafe.Pointer)(address) == to
+	return len(offsets) > 1 && address != nil && *(*unsafe.Pointer)(address) == to
 }
 
-// compare detects what an assignment changed by rereading the state. The hook does not pass the
-// target, which avoids evaluating an expression twice or taking its address.
-func (s *Server) compare(assignment int) {
+// detectChanges detects what an assignment changed by rereading the state. The hook does not pass
+// the target, which avoids evaluating an expression twice or taking its address.
+func (s *Server) detectChanges(assignment int) {
 	if s.isKilled {
 		return
 	}
-	s.isTouched = true
-	now := s.readNumbers(partsOf[assignment])
+	s.isDirty = true
+	now := s.readNumbers(assignmentParts[assignment])
 	old := s.reported.numbers[votePart]
 	if old >= 0 && s.changed.numbers[votePart] == old && now[votePart] != old {
-		s.changed.by[clearPart].set(assignment)
+		s.changed.causes[voteClearedPart].set(assignment)
 	}
-	if now[appliedPart] < s.changed.numbers[appliedPart] && s.layout.appliedFalls <= 0 {
-		s.changed.by[backPart].set(assignment)
+	if now[appliedPart] < s.changed.numbers[appliedPart] && s.layout.appliedDrop <= 0 {
+		s.changed.causes[appliedRewindPart].set(assignment)
 	}
 	for i, n := range now {
 		if n != s.changed.numbers[i] {
 			s.changed.numbers[i] = n
-			s.changed.by[i].set(assignment)
+			s.changed.causes[i].set(assignment)
 		}
 	}
-	s.compareLog(assignment)
+	s.detectLogChange(assignment)
 }
 
 // readNumbers rereads the parts in the bitmask. The other parts keep their previous values.
 func (s *Server) readNumbers(parts uint8) numbers {
 	l, now := s.layout, s.changed.numbers
-	can := func(which part) bool { return parts&(1<<which) != 0 }
-	if can(termPart) || can(leadsPart) {
-		term, leads, _ := s.readRole()
-		now[termPart], now[leadsPart] = term, toNumber(leads)
+	mayChange := func(which part) bool { return parts&(1<<which) != 0 }
+	if mayChange(termPart) || mayChange(leaderPart) {
+		term, isLeader, _ := s.readRole()
+		now[termPart], now[leaderPart] = term, boolToInt(isLeader)
 	}
-	if can(votePart) || can(termPart) && (l.votes != nil || l.voteTerm != nil) {
-		now[votePart] = l.voteIn(now[termPart], s.raft)
+	if mayChange(votePart) || mayChange(termPart) && (l.votes != nil || l.voteTerm != nil) {
+		now[votePart] = l.voteInTerm(now[termPart], s.raft)
 	}
-	if can(commitPart) {
+	if mayChange(commitPart) {
 		now[commitPart] = s.readCommit()
 	}
-	if can(appliedPart) {
+	if mayChange(appliedPart) {
 		now[appliedPart] = s.readApplied()
 	}
 	return now
@@ -207,61 +207,61 @@ func (s *Server) readNumbers(parts uint8) numbers {
 //
 // the append ranks higher than the update of the last index.
 const (
-	canChangeLog = iota + 1
+	mayHaveChangedLog = iota + 1
 	changedLogOrNumber
 	changedLog
 )
 
-func (s *Server) compareLog(assignment int) {
-	parts := partsOf[assignment]
-	if parts&(1<<logPart|1<<cutPart) == 0 {
+func (s *Server) detectLogChange(assignment int) {
+	parts := assignmentParts[assignment]
+	if parts&(1<<logPart|1<<truncationPart) == 0 {
 		return
 	}
-	shape, certainty := s.layout.shapeOfLog(s.raft), canChangeLog
+	shape, confidence := s.layout.logFingerprint(s.raft), mayHaveChangedLog
 	if shape != s.changed.log {
-		certainty = changedLogOrNumber
+		confidence = changedLogOrNumber
 		if parts&(1<<logPart) != 0 {
-			certainty = changedLog
+			confidence = changedLog
 		}
 	}
 	if shape.isShorterThan(s.changed.log, s.layout.log.keepsOldEntries()) {
-		s.changed.by[cutPart].set(assignment)
+		s.changed.causes[truncationPart].set(assignment)
 	}
-	if certainty >= s.changed.certainty {
-		s.changed.by[logPart].set(assignment)
-		s.changed.certainty = certainty
+	if confidence >= s.changed.confidence {
+		s.changed.causes[logPart].set(assignment)
+		s.changed.confidence = confidence
 	}
 	s.changed.log = shape
 }
 
-// assignments appends the assignment responsible for each part that has changed since the last
-// state line.
-func (s *Server) assignments(l line, now numbers, isLogNew bool) line {
-	causes := s.changed.by
+// appendAssignments appends the assignment responsible for each part that has changed since the
+// last state line.
+func (s *Server) appendAssignments(l line, now numbers, isLogNew bool) line {
+	causes := s.changed.causes
 	for i := range causes {
 		isNew := isLogNew
 		switch {
 		case i < numberParts:
 			isNew = now[i] != s.reported.numbers[i]
-		case part(i) == cutPart:
+		case part(i) == truncationPart:
 			isNew = isLogNew && causes[i].assignment != causes[logPart].assignment
-		case part(i) == clearPart:
+		case part(i) == voteClearedPart:
 			// votePart was handled earlier, so its assignment is 0 unless the vote changed.
 			vote := causes[votePart].assignment
 			isSameTerm := now[termPart] == s.reported.numbers[termPart]
 			isNew = isSameTerm && vote != 0 && causes[i].assignment != vote
-		case part(i) == backPart:
+		case part(i) == appliedRewindPart:
 			isNew = causes[i].assignment != causes[appliedPart].assignment
 		}
 		if !isNew {
 			causes[i].assignment = 0
 		}
 	}
-	return l.causes(s.home(), &causes)
+	return l.causes(s.packagePrefix(), &causes)
 }
 
 // causes appends the source line of each assignment ("by") and its callers ("via").
-func (l line) causes(home string, all *[partCount]cause) line {
+func (l line) causes(pkgPrefix string, all *[partCount]cause) line {
 	by, via := make(line, 0, 256), make(line, 0, 256)
 	for i := range all {
 		cause := &all[i]
@@ -269,7 +269,7 @@ func (l line) causes(home string, all *[partCount]cause) line {
 			continue
 		}
 		by = by.text(partNames[i], Assignments[cause.assignment-1].Line)
-		if callers := cause.stack.via(home); callers != "" {
+		if callers := cause.stack.callSites(pkgPrefix); callers != "" {
 			via = via.text(partNames[i], callers)
 		}
 	}

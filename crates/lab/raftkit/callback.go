@@ -20,14 +20,14 @@ type Response struct {
 	Command                      int // command type of the last result
 }
 
-// snapCommand is the value of CmdType_Snap in TinyKV's protocol.
-const snapCommand = 5
+// cmdTypeSnap is the value of CmdType_Snap in TinyKV's protocol.
+const cmdTypeSnap = 5
 
 // Sent is called when a client sends a request with a single command.
 func (c *Callback) Sent(store, region uint64, command int) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
-	*c = Callback{replica: replicaOn(int(store), int(region)), command: command}
+	*c = Callback{replica: findReplica(int(store), int(region)), command: command}
 }
 
 // Done is called for each response. Only duplicate and malformed responses are traced.
@@ -37,28 +37,28 @@ func (c *Callback) Done(response Response) {
 	}
 	kitLock.Lock()
 	defer kitLock.Unlock()
-	stack, flaw := stackAbove(2), "second"
+	stack, flaw := captureStack(2), "second"
 	if c.responded.IsZero() {
 		c.responded, c.stack = time.Now(), stack
-		flaw = response.flaw(c.command)
+		flaw = response.defect(c.command)
 	} else {
 		ago := int(time.Since(c.responded).Microseconds())
-		c.replica.begin("responds").number("ago", ago).storeCode(c.stack).write()
+		c.replica.startLine("responds").number("ago", ago).storeCode(c.stack).write()
 	}
 	if flaw != "" {
-		c.replica.begin("responds").text("flaw", flaw).storeCode(stack).write()
+		c.replica.startLine("responds").text("flaw", flaw).storeCode(stack).write()
 	}
 }
 
-// flaw returns the reason why the TinyKV tester cannot use a response, or "" if it is valid.
-func (r Response) flaw(command int) string {
+// defect returns the reason why the TinyKV tester cannot use a response, or "" if it is valid.
+func (r Response) defect(command int) string {
 	switch {
 	case !r.IsSuccess:
 	case !r.HasHeader:
 		return "header"
 	case r.Results != 1 || r.Command != command:
 		return "results"
-	case command == snapCommand && !r.HasTxn:
+	case command == cmdTypeSnap && !r.HasTxn:
 		return "txn"
 	}
 	return ""

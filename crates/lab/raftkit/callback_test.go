@@ -6,7 +6,8 @@ import (
 )
 
 func TestOnlyInvalidResponsesAreTraced(t *testing.T) {
-	good := Response{IsSuccess: true, HasHeader: true, HasTxn: true, Results: 1, Command: snapCommand}
+	good := Response{IsSuccess: true, HasHeader: true, HasTxn: true, Results: 1,
+		Command: cmdTypeSnap}
 	headless, other, empty, closed := good, good, good, good
 	headless.HasHeader, other.Command, empty.Results, closed.HasTxn = false, 3, 0, false
 	for _, test := range []struct {
@@ -18,7 +19,7 @@ func TestOnlyInvalidResponsesAreTraced(t *testing.T) {
 		{"results", []Response{other}}, {"results", []Response{empty}},
 	} {
 		hostLines = nil
-		callback := Callback{replica: &replica{}, command: snapCommand}
+		callback := Callback{replica: &replica{}, command: cmdTypeSnap}
 		for _, response := range test.responses {
 			callback.Done(response)
 		}

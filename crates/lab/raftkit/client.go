@@ -5,114 +5,114 @@ import (
 	"time"
 )
 
-// askTimes lists the possible intervals between client requests, in microseconds. Each run picks
-// one. Without this throttle, a client that finds no leader would retry a million times a second,
-// and a test with many clients would never finish. Some runs use a shorter interval because some
-// bugs only appear under load.
-var askTimes = []int{10_000, 10_000, 10_000, 1_000}
+// requestIntervals lists the possible intervals between client requests, in microseconds. Each run
+// picks one. Without this throttle, a client that finds no leader would retry a million times a
+// second, and a test with many clients would never finish. Some runs use a shorter interval because
+// some bugs only appear under load.
+var requestIntervals = []int{10_000, 10_000, 10_000, 1_000}
 
 // shortPause is the maximum pause at a lock, in microseconds. Half of the runs use it, even on the
 // lab's own network. Without it, no message could arrive between two critical sections.
 const shortPause = 500
 
-// saveTime is the factor by which persisting is slower in the service tests. Many of them take no
-// snapshots, so each save encodes the entire log.
-const saveTime = 2
+// saveSlowdown is the factor by which persisting is slower in the service tests. Many of them take
+// no snapshots, so each save encodes the entire log.
+const saveSlowdown = 2
 
 // ask is the interval between client requests in microseconds, or 0 if the tests have no clients.
 var (
-	ask     int
-	nextAsk time.Time
+	requestInterval int
+	nextRequestTime time.Time
 )
 
-// BeginClients is called at the start of a program that runs the service tests.
-func BeginClients() {
-	ask = setting("RAFTKIT_ASK", askTimes[randomBelow(len(askTimes))])
-	if shuffle == 0 && randomBelow(2) == 0 {
-		shuffle, pause = 10, shortPause
+// InitClients is called at the start of a program that runs the service tests.
+func InitClients() {
+	requestInterval = envInt("RAFTKIT_ASK", requestIntervals[randomBelow(len(requestIntervals))])
+	if yieldPercent == 0 && randomBelow(2) == 0 {
+		yieldPercent, maxPause = 10, shortPause
 	}
 }
 
-// queueTime is the maximum time that a request is queued. Some clients send to all servers at once
-// or retry after a timeout. Their queue would otherwise grow until every request timed out.
-const queueTime = 250 * time.Millisecond
+// maxQueueTime is the maximum time that a request is queued. Some clients send to all servers at
+// once or retry after a timeout. Their queue would otherwise grow until every request timed out.
+const maxQueueTime = 250 * time.Millisecond
 
-// waitForTurn blocks a client until the requests queued before it have been sent. The servers keep
-// running in the meantime.
-func waitForTurn() {
-	if ask <= 0 {
+// throttleClient blocks a client until the requests queued before it have been sent. The servers
+// keep running in the meantime.
+func throttleClient() {
+	if requestInterval <= 0 {
 		return
 	}
 	now := time.Now()
-	if nextAsk.Before(now) {
-		nextAsk = now
+	if nextRequestTime.Before(now) {
+		nextRequestTime = now
 	}
-	if nextAsk.Sub(now) > queueTime {
-		sleep(ask)
+	if nextRequestTime.Sub(now) > maxQueueTime {
+		sleep(requestInterval)
 		return
 	}
-	nextAsk = nextAsk.Add(time.Duration(ask) * time.Microsecond)
-	time.Sleep(nextAsk.Sub(now))
+	nextRequestTime = nextRequestTime.Add(time.Duration(requestInterval) * time.Microsecond)
+	time.Sleep(nextRequestTime.Sub(now))
 }
 
-// A question is a pending client request.
-type question struct {
+// A pendingRequest is a pending client request.
+type pendingRequest struct {
 	isGet bool
 	key   string
 }
 
-// A toldValue is the last value traced for a key. The next value often shares a prefix with it.
-type toldValue struct {
-	ask  int
-	text []byte
+// A tracedValue is the last value traced for a key. The next value often shares a prefix with it.
+type tracedValue struct {
+	requestID int
+	text      []byte
 }
 
-// freshMax is the maximum number of bytes traced for a value, excluding the prefix shared with the
-// previous value. A longer value is traced as null.
-const freshMax = 4_096
+// maxValueSuffixLen is the maximum number of bytes traced for a value, excluding the prefix shared
+// with the previous value. A longer value is traced as null.
+const maxValueSuffixLen = 4_096
 
 var (
-	clients   = map[any]int{}
-	questions = map[int]question{}
-	lastAsk   int
-	told      = map[string]toldValue{}
+	clients         = map[any]int{}
+	pendingRequests = map[int]pendingRequest{}
+	lastRequestID   int
+	tracedValues    = map[string]tracedValue{}
 )
 
-// Asked is called when a client starts a request, and returns the request's ID. The optional values
-// are the value and the version.
-func Asked(client any, call, key string, values ...any) int {
+// ClientRequestStarted is called when a client starts a request, and returns the request's ID. The
+// optional values are the value and the version.
+func ClientRequestStarted(client any, call, key string, values ...any) int {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	if clients[client] == 0 {
 		clients[client] = len(clients) + 1
 	}
-	lastAsk++
-	questions[lastAsk] = question{call == "Get", key}
-	l := newLine().number("ask", lastAsk).number("client", clients[client]).text("call", call)
-	l = append(plain(append(l.key("key"), '"'), key), '"', ',')
+	lastRequestID++
+	pendingRequests[lastRequestID] = pendingRequest{call == "Get", key}
+	l := newLine().number("ask", lastRequestID).number("client", clients[client]).text("call", call)
+	l = append(appendEscaped(append(l.key("key"), '"'), key), '"', ',')
 	if call == "Append" {
 		key = "" // the value is only a suffix of the key's value
 	}
-	l.values(lastAsk, key, true, values).testLine().write()
-	return lastAsk
+	l.values(lastRequestID, key, true, values).testLine().write()
+	return lastRequestID
 }
 
-// Answered is called when a client request returns. The values are a value, a version and an error,
-// in that order. Some editions of the lab return only one of them, or none.
-func Answered(ask int, values ...any) {
+// ClientRequestFinished is called when a client request returns. The values are a value, a version
+// and an error, in that order. Some editions of the lab return only one of them, or none.
+func ClientRequestFinished(requestID int, values ...any) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
-	q := questions[ask]
-	delete(questions, ask)
-	newLine().number("answer", ask).values(ask, q.key, q.isGet, values).write()
+	q := pendingRequests[requestID]
+	delete(pendingRequests, requestID)
+	newLine().number("answer", requestID).values(requestID, q.key, q.isGet, values).write()
 }
 
 // values appends a value, a version and an error.
-func (l line) values(ask int, key string, hasValue bool, values []any) line {
+func (l line) values(requestID int, key string, hasValue bool, values []any) line {
 	for _, value := range values {
 		switch v := reflect.ValueOf(value); {
 		case v.Kind() == reflect.String && hasValue:
-			l = l.valueOf(ask, key, v.String())
+			l = l.deltaValue(requestID, key, v.String())
 			hasValue = false
 		case v.Kind() == reflect.String:
 			l = l.text("error", v.String())
@@ -123,31 +123,31 @@ func (l line) values(ask int, key string, hasValue bool, values []any) line {
 	return l
 }
 
-// valueOf appends a value, omitting a long prefix that it shares with the key's previous value.
-func (l line) valueOf(ask int, key, value string) line {
-	text := plain(nil, value)
-	last, same := told[key], 0
+// deltaValue appends a value, omitting a long prefix that it shares with the key's previous value.
+func (l line) deltaValue(requestID int, key, value string) line {
+	text := appendEscaped(nil, value)
+	last, same := tracedValues[key], 0
 	for same < len(text) && same < len(last.text) && text[same] == last.text[same] {
 		same++
 	}
-	if same <= textMax {
+	if same <= maxTextLen {
 		same = 0
 	}
-	if len(text)-same > freshMax {
+	if len(text)-same > maxValueSuffixLen {
 		return append(l.key("value"), "null,"...)
 	}
 	if same > 0 {
-		l = append(pair(l.key("after"), last.ask, same), ',')
+		l = append(appendPair(l.key("after"), last.requestID, same), ',')
 	}
 	if key != "" {
-		told[key] = toldValue{ask, text}
+		tracedValues[key] = tracedValue{requestID, text}
 	}
 	return append(append(append(l.key("value"), '"'), text[same:]...), '"', ',')
 }
 
-// plain appends text, percent-encoding the bytes that JSON would have to escape. The encoding is
-// injective and preserves prefixes.
-func plain(l line, text string) line {
+// appendEscaped appends text, percent-encoding the bytes that JSON would have to escape. The
+// encoding is injective and preserves prefixes.
+func appendEscaped(l line, text string) line {
 	const digits = "0123456789abcdef"
 	for i := 0; i < len(text); i++ {
 		if c := text[i]; c < ' ' || c > '~' || c == '"' || c == '\\' || c == '%' {

@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// A codeLine is a source location in the student's code. It is the zero value for any other code.
+// A appendLocation is a source location in the student's code. It is the zero value for any other
+// code.
 type codeLine struct {
 	line     string // raft.go:123
 	function string
@@ -14,20 +15,20 @@ type codeLine struct {
 	isEntry bool
 }
 
-// codeLines caches the result of codeOf by program counter.
+// codeLines caches the result of resolvePC by program counter.
 var codeLines = map[uintptr]codeLine{}
 
-// callersMax is the maximum length of a list of callers, in bytes.
-const callersMax = 40
+// maxCallersLen is the maximum length of a list of callers, in bytes.
+const maxCallersLen = 40
 
 // LockFunctions lists the helpers that only lock or unlock, delimited by spaces. They are never
 // reported as a source location. It is set by the builder.
 var LockFunctions string
 
-// home returns the path of the student's package, followed by a dot.
-func (s *Server) home() string { return s.layout.goType.PkgPath() + "." }
+// packagePrefix returns the path of the student's package, followed by a dot.
+func (s *Server) packagePrefix() string { return s.layout.goType.PkgPath() + "." }
 
-func codeOf(home string, pc uintptr) codeLine {
+func resolvePC(pkgPrefix string, pc uintptr) codeLine {
 	if code, isKnown := codeLines[pc]; isKnown {
 		return code
 	}
@@ -35,11 +36,12 @@ func codeOf(home string, pc uintptr) codeLine {
 	for frames, more := runtime.CallersFrames([]uintptr{pc}), true; more && code.line == ""; {
 		var frame runtime.Frame
 		frame, more = frames.Next()
-		name, isHome := strings.CutPrefix(frame.Function, home)
+		name, inPackage := strings.CutPrefix(frame.Function, pkgPrefix)
 		function := functionName(name)
 		original := strings.TrimPrefix(function, "raftkit")
-		if isHome && frame.Line > 0 && !strings.Contains(LockFunctions, " "+original+" ") {
-			code = codeLine{place(frame), original, strings.HasSuffix(frame.File, "_test.go")}
+		if inPackage && frame.Line > 0 && !strings.Contains(LockFunctions, " "+original+" ") {
+			code = codeLine{formatLocation(frame), original,
+				strings.HasSuffix(frame.File, "_test.go")}
 			switch function {
 			case "Make", "Start", "Kill", "GetState", "Snapshot":
 				code.isEntry = true // the kit's wrapper around the student's function
@@ -50,14 +52,14 @@ func codeOf(home string, pc uintptr) codeLine {
 	return code
 }
 
-// place formats the location of a frame, for example "raft.go:123".
-func place(frame runtime.Frame) string {
+// formatLocation formats the location of a frame, for example "raft.go:123".
+func formatLocation(frame runtime.Frame) string {
 	file := frame.File[strings.LastIndexAny(frame.File, "/\\")+1:]
 	return file + ":" + strconv.Itoa(frame.Line)
 }
 
-// afterSlash strips the directories from a function name or file path.
-func afterSlash(name string) string { return name[strings.LastIndexByte(name, '/')+1:] }
+// stripDirs strips the directories from a function name or file path.
+func stripDirs(name string) string { return name[strings.LastIndexByte(name, '/')+1:] }
 
 // functionName returns the name of a function or method without its receiver type. For a closure,
 // it returns the enclosing function: "(*Raft).startElection.func1" becomes "startElection".
@@ -66,14 +68,14 @@ func functionName(name string) string {
 		name = method
 	}
 	parts := strings.Split(name, ".")
-	if len(parts) > 1 && !isInner(parts[1]) {
+	if len(parts) > 1 && !isClosureName(parts[1]) {
 		return parts[1] // Log.last: a method with a value receiver
 	}
 	return parts[0]
 }
 
-// isInner reports whether name is one that the compiler generates for anonymous functions.
-func isInner(name string) bool {
+// isClosureName reports whether name is one that the compiler generates for anonymous functions.
+func isClosureName(name string) bool {
 	for _, start := range []string{"func", "gowrap", "deferwrap"} {
 		if rest, ok := strings.CutPrefix(name, start); ok && rest != "" && rest[0] <= '9' {
 			return true
@@ -82,41 +84,41 @@ func isInner(name string) bool {
 	return false
 }
 
-// codeLine appends the line and function currently executing in the student's code.
-func (s *Server) codeLine(l line) line {
+// appendLocation appends the line and function currently executing in the student's code.
+func (s *Server) appendLocation(l line) line {
 	if s.layout == nil {
 		return l
 	}
-	for _, pc := range stackAbove(2).pcs {
-		if code := codeOf(s.home(), pc); code.line != "" {
+	for _, pc := range captureStack(2).pcs {
+		if code := resolvePC(s.packagePrefix(), pc); code.line != "" {
 			return l.text("at", code.line).text("in", code.function)
 		}
 	}
 	return l
 }
 
-// sendingLines appends the line that sends a request, and its callers. One of them usually built
-// the request.
-func (s *Server) sendingLines(l line) line {
+// appendSendLocation appends the line that sends a request, and its callers. One of them usually
+// built the request.
+func (s *Server) appendSendLocation(l line) line {
 	if s.layout == nil {
 		return l
 	}
 	via := line{}
-	if callers := stackAbove(2).via(s.home()); callers != "" {
+	if callers := captureStack(2).callSites(s.packagePrefix()); callers != "" {
 		via = via.text("at", callers)
 	}
-	return s.codeLine(l).object("via", via)
+	return s.appendLocation(l).object("via", via)
 }
 
-// callers returns the call sites that led to the innermost student function, nearest first.
-func callers(home string, stack []uintptr) string {
+// formatCallers returns the call sites that led to the innermost student function, nearest first.
+func formatCallers(pkgPrefix string, stack []uintptr) string {
 	all, isCaller := "", false
 	for _, pc := range stack {
-		code := codeOf(home, pc)
+		code := resolvePC(pkgPrefix, pc)
 		if code.line == "" && !isCaller {
 			continue
 		}
-		if code.line == "" || code.isEntry || len(all)+len(code.line) > callersMax {
+		if code.line == "" || code.isEntry || len(all)+len(code.line) > maxCallersLen {
 			break
 		}
 		if isCaller {
@@ -134,8 +136,9 @@ func (l line) testLine() line {
 	for more := true; more; {
 		var frame runtime.Frame
 		frame, more = frames.Next()
-		if strings.HasSuffix(frame.File, "_test.go") && !strings.HasSuffix(frame.File, handFile) {
-			return l.text("at", place(frame))
+		if strings.HasSuffix(frame.File, "_test.go") &&
+			!strings.HasSuffix(frame.File, interactiveTestFile) {
+			return l.text("at", formatLocation(frame))
 		}
 	}
 	return l

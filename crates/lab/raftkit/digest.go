@@ -8,8 +8,8 @@ func (d Digest) Plus(other Digest) Digest { return Digest{d.Keys + other.Keys, d
 
 func (d Digest) Minus(other Digest) Digest { return Digest{d.Keys - other.Keys, d.Sum - other.Sum} }
 
-// families lists the key prefixes of TinyKV's column families.
-var families = []string{"default_", "lock_", "write_"}
+// columnFamilyPrefixes lists the key prefixes of TinyKV's column families.
+var columnFamilyPrefixes = []string{"default_", "lock_", "write_"}
 
 // digest appends the digest of a region's data, so that the checker can compare stores.
 func (l line) digest(database any, peer *savedPeer) line {
@@ -19,7 +19,7 @@ func (l line) digest(database any, peer *savedPeer) line {
 	}
 	from, to := make([]byte, 0, 32), make([]byte, 0, 32)
 	var all Digest
-	for _, family := range families {
+	for _, family := range columnFamilyPrefixes {
 		from = append(append(from[:0], family...), peer.start...)
 		to = append(append(to[:0], family...), peer.end...)
 		if len(peer.end) == 0 {

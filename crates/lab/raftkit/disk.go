@@ -11,22 +11,22 @@ import (
 var (
 	// stores maps each database to its store.
 	stores = map[any]int{}
-	// logs is the set of Raft databases, which hold no client data.
-	logs = map[any]bool{}
+	// raftDatabases is the set of Raft databases, which hold no client data.
+	raftDatabases = map[any]bool{}
 	// regionsWithoutPeer holds the regions that a store persisted before creating their peers,
 	// keyed by store and region.
 	regionsWithoutPeer = map[[2]int][]byte{}
 )
 
-// DisksOf is called when a store creates a peer with these databases.
-func DisksOf(store uint64, data, log any) {
+// RegisterDatabases is called when a store creates a peer with these databases.
+func RegisterDatabases(store uint64, data, log any) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	_, isKnown := stores[data]
-	stores[data], stores[log], logs[log] = int(store), int(store), true
+	stores[data], stores[log], raftDatabases[log] = int(store), int(store), true
 	if !isKnown {
-		tellDatabase(data)
-		tellDatabase(log)
+		traceDatabase(data)
+		traceDatabase(log)
 	}
 }
 
@@ -53,8 +53,8 @@ const (
 // A Row is a change to one key of a database. A deletion has a nil Value.
 type Row struct{ Key, Value []byte }
 
-// Commits is called when a store writes these rows atomically.
-func Commits(database any, rows []Row) {
+// RowsCommitted is called when a store writes these rows atomically.
+func RowsCommitted(database any, rows []Row) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	store, isKnown := stores[database]
@@ -62,18 +62,21 @@ func Commits(database any, rows []Row) {
 		return
 	}
 	// A split shrinks one region and adds another. Process the existing region first.
-	slices.SortStableFunc(rows, func(a, b Row) int { return isNew(store, a) - isNew(store, b) })
+	slices.SortStableFunc(rows, func(a, b Row) int {
+		return newRegionRank(store,
+			a) - newRegionRank(store, b)
+	})
 	applied := map[*replica]uint64{}
 	data := map[*replica]int{}
 	var removed []*replica
-	hasData := !logs[database]
+	hasData := !raftDatabases[database]
 	for _, row := range rows {
 		if len(row.Value) == 0 {
 			continue
 		}
 		key := row.Key
 		if key[0] != 1 {
-			if r := ownerOf(store, key); r != nil && hasData {
+			if r := findKeyOwner(store, key); r != nil && hasData {
 				data[r]++
 			}
 			continue
@@ -84,7 +87,7 @@ func Commits(database any, rows []Row) {
 		region := int(binary.BigEndian.Uint64(key[2:]))
 		// TinyKV reads regions and applied indexes only from the KV database.
 		isRegion := key[1] == regionPrefix && hasData
-		switch r, value := replicaOn(store, region), messageOf(row.Value); {
+		switch r, value := findReplica(store, region), decodeProto(row.Value); {
 		case r == nil && isRegion && value.number(1) != tombstone:
 			regionsWithoutPeer[[2]int{store, region}] = slices.Clone(value.bytes(2))
 		case r == nil:
@@ -94,31 +97,31 @@ func Commits(database any, rows []Row) {
 				removed = append(removed, r)
 			}
 		case key[1] == raftPrefix && key[10] == raftState:
-			hard := messageOf(value.bytes(1))
+			hard := decodeProto(value.bytes(1))
 			r.disk.hasRaft, r.disk.last = true, value.number(2)
 			r.disk.term, r.disk.vote = hard.number(1), hard.number(2)
 		case key[1] == raftPrefix && key[10] == applyState && hasData:
 			applied[r] = value.number(1)
 		}
 	}
-	tellApplied(database, applied, data, removed)
+	traceApplied(database, applied, data, removed)
 }
 
-// tellApplied traces the applied index and the number of keys that each peer persisted in a write.
-func tellApplied(database any, applied map[*replica]uint64, data map[*replica]int,
+// traceApplied traces the applied index and the number of keys that each peer persisted in a write.
+func traceApplied(database any, applied map[*replica]uint64, data map[*replica]int,
 	removed []*replica) {
 	if len(applied)+len(data) == 0 {
 		return
 	}
-	strays := takeStrays(applied, data)
-	for _, r := range made {
+	strays := removeStrayKeys(applied, data)
+	for _, r := range allReplicas {
 		index, hasIndex := applied[r]
 		// The entry that removes a peer may be marked as applied in the same write.
 		isLast := slices.Contains(removed, r)
 		if isLast || data[r] == 0 && (!hasIndex || index == r.disk.applied) {
 			continue
 		}
-		l := r.begin("wrote").number("life", r.life)
+		l := r.startLine("wrote").number("life", r.incarnation)
 		if hasIndex {
 			l = l.number("index", int(index))
 			if strays > 0 && !r.disk.hasNewRegion {
@@ -142,20 +145,21 @@ func tellApplied(database any, applied map[*replica]uint64, data map[*replica]in
 	}
 }
 
-// tellShortLog is called after a snapshot is persisted. It traces a persisted log that ends before
+// traceShortLog is called after a snapshot is persisted. It traces a persisted log that ends before
 // the applied index, because TinyKV refuses to start such a peer.
-func (r *replica) tellShortLog() {
+func (r *replica) traceShortLog() {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	if disk := &r.disk; disk.hasRaft && !r.isRemoved && disk.last < disk.applied {
-		l := r.begin("wrote").number("life", r.life).number("index", int(disk.applied))
+		l := r.startLine("wrote").number("life", r.incarnation).number("index", int(disk.applied))
 		l.number("last", int(disk.last)).number("rows", 0).write()
 	}
 }
 
-// takeStrays handles a write that contains the applied index of exactly one peer. It removes the
-// keys of other regions from data, since their owners did not write them, and returns their count.
-func takeStrays(applied map[*replica]uint64, data map[*replica]int) (strays int) {
+// removeStrayKeys handles a write that contains the applied index of exactly one peer. It removes
+// the keys of other regions from data, since their owners did not write them, and returns their
+// count.
+func removeStrayKeys(applied map[*replica]uint64, data map[*replica]int) (strays int) {
 	for owner, keys := range data {
 		if _, hasIndex := applied[owner]; !hasIndex && len(applied) == 1 {
 			strays += keys
@@ -165,24 +169,25 @@ func takeStrays(applied map[*replica]uint64, data map[*replica]int) (strays int)
 	return strays
 }
 
-// isNew returns 1 if row describes a region that the store does not have yet, and 0 otherwise.
-func isNew(store int, row Row) int {
+// newRegionRank returns 1 if row describes a region that the store does not have yet, and 0
+// otherwise.
+func newRegionRank(store int, row Row) int {
 	if len(row.Key) == stateKeyLength && row.Key[0] == 1 && row.Key[1] == regionPrefix {
-		r := replicaOn(store, int(binary.BigEndian.Uint64(row.Key[2:])))
-		return toNumber(r == nil || len(r.disk.region) == 0)
+		r := findReplica(store, int(binary.BigEndian.Uint64(row.Key[2:])))
+		return boolToInt(r == nil || len(r.disk.region) == 0)
 	}
 	return 0
 }
 
-// replicaOn returns the latest peer that a store has created for a region, or nil.
-func replicaOn(store, region int) *replica { return newest[[2]int{store, region}] }
+// findReplica returns the latest peer that a store has created for a region, or nil.
+func findReplica(store, region int) *replica { return latestReplicas[[2]int{store, region}] }
 
-// ownerOf returns the peer on a store whose range contains key, or nil unless there is exactly one.
-// The key includes its column family prefix.
-func ownerOf(store int, key []byte) (owner *replica) {
+// findKeyOwner returns the peer on a store whose range contains key, or nil unless there is exactly
+// one. The key includes its column family prefix.
+func findKeyOwner(store int, key []byte) (owner *replica) {
 	_, key, _ = bytes.Cut(key, []byte("_"))
-	for _, r := range made {
-		if r.store != store || len(r.disk.region) == 0 || r != replicaOn(store, r.region) {
+	for _, r := range allReplicas {
+		if r.store != store || len(r.disk.region) == 0 || r != findReplica(store, r.region) {
 			continue
 		}
 		end := r.disk.end
@@ -209,21 +214,21 @@ func (r *replica) saveRegion(region []byte, state uint64) {
 	if state != tombstone {
 		r.disk.region = slices.Clone(region)
 	}
-	fields := messageOf(region)
+	fields := decodeProto(region)
 	r.disk.start, r.disk.end = slices.Clone(fields.bytes(2)), slices.Clone(fields.bytes(3))
-	epoch := messageOf(fields.bytes(4))
-	l := r.begin("region").number("life", r.life)
+	epoch := decodeProto(fields.bytes(4))
+	l := r.startLine("region").number("life", r.incarnation)
 	l = l.number("version", int(epoch.number(2))).number("conf", int(epoch.number(1)))
 	l = l.hex("from", r.disk.start).hex("to", r.disk.end)
-	l.peersOf(fields).boolean("removed", state == tombstone).storeLine().write()
+	l.regionPeers(fields).boolean("removed", state == tombstone).storeLine().write()
 }
 
-// peersOf appends the sorted IDs of a region's peers, and the store of each.
-func (l line) peersOf(region protoFields) line {
+// regionPeers appends the sorted IDs of a region's peers, and the store of each.
+func (l line) regionPeers(region protoFields) line {
 	var ids, stores []int
 	for _, field := range region {
 		if field.number == 5 {
-			peer := messageOf(field.bytes)
+			peer := decodeProto(field.bytes)
 			at, _ := slices.BinarySearch(ids, int(peer.number(1)))
 			ids = slices.Insert(ids, at, int(peer.number(1)))
 			stores = slices.Insert(stores, at, int(peer.number(2)))
@@ -233,28 +238,29 @@ func (l line) peersOf(region protoFields) line {
 }
 
 // storeLine appends the line currently executing in the student's raftstore.
-func (l line) storeLine() line { return l.storeCode(stackAbove(2)) }
+func (l line) storeLine() line { return l.storeCode(captureStack(2)) }
 
 // storeCode appends the innermost line of stack that is in the student's raftstore.
 func (l line) storeCode(stack *callStack) line {
 	for _, pc := range stack.pcs {
-		if code := storeCodeOf(pc); code.line != "" {
+		if code := resolveStorePC(pc); code.line != "" {
 			return l.text("at", code.line).text("in", code.function)
 		}
 	}
 	return l
 }
 
-// storeLines caches the result of storeCodeOf by program counter.
+// storeLines caches the result of resolveStorePC by program counter.
 var storeLines = map[uintptr]codeLine{}
 
-// storeCodeOf returns the location of pc, or the zero value if it is outside the raftstore package.
-func storeCodeOf(pc uintptr) codeLine {
+// resolveStorePC returns the location of pc, or the zero value if it is outside the raftstore
+// package.
+func resolveStorePC(pc uintptr) codeLine {
 	code, isKnown := storeLines[pc]
 	if !isKnown {
 		frame, _ := runtime.CallersFrames([]uintptr{pc}).Next()
 		if _, name, ok := strings.Cut(frame.Function, "/kv/raftstore."); ok {
-			code = codeLine{line: place(frame), function: functionName(name)}
+			code = codeLine{line: formatLocation(frame), function: functionName(name)}
 		}
 		storeLines[pc] = code
 	}
@@ -270,8 +276,8 @@ type protoField struct {
 
 type protoFields []protoField
 
-// messageOf decodes a protobuf message. It stops at the first malformed or unsupported field.
-func messageOf(data []byte) protoFields {
+// decodeProto decodes a protobuf message. It stops at the first malformed or unsupported field.
+func decodeProto(data []byte) protoFields {
 	return appendFields(make(protoFields, 0, 4), data)
 }
 

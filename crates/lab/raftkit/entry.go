@@ -8,12 +8,13 @@ import (
 
 // Patterns for the field names of a log entry.
 var (
-	entryTermName  = pattern("^(log|entry)?(cur|current)?term(id|num)?$|term$|epoch", "snap")
-	entryIndexName = pattern("^(log|entry|command|cmd|cur(rent)?)?(ind(ex)?|idx|id|pos)$", "")
-	commandName    = pattern("com+and|cmd", "")
+	entryTermName  = newNamePattern("^(log|entry)?(cur|current)?term(id|num)?$|term$|epoch", "snap")
+	entryIndexName = newNamePattern("^(log|entry|command|cmd|cur(rent)?)?(ind(ex)?|idx|id|pos)$",
+		"")
+	commandName = newNamePattern("com+and|cmd", "")
 	// An entry can have both indexes if some entries are not delivered to the service.
-	logIndexName     = pattern("^(log|entry)?(ind(ex)?|idx)$", "")
-	serviceIndexName = pattern("^(command|cmd)(ind(ex)?|idx)$", "")
+	logIndexName     = newNamePattern("^(log|entry)?(ind(ex)?|idx)$", "")
+	serviceIndexName = newNamePattern("^(command|cmd)(ind(ex)?|idx)$", "")
 )
 
 // An entryType describes how to read the entries of a log.
@@ -37,10 +38,10 @@ func (e *entryType) at(slice unsafe.Pointer, i int) unsafe.Pointer {
 	return entry
 }
 
-// lastOfTerm returns the position of the last consecutive entry with the same term as entry i. It
-// must be fast, because the log is read after every change. It returns i unless the term is an int
-// or int64 stored inline in the entry.
-func (e *entryType) lastOfTerm(slice unsafe.Pointer, i, length int) int {
+// lastPositionInTerm returns the position of the last consecutive entry with the same term as entry
+// i. It must be fast, because the log is read after every change. It returns i unless the term is
+// an int or int64 stored inline in the entry.
+func (e *entryType) lastPositionInTerm(slice unsafe.Pointer, i, length int) int {
 	isWide := e.term.kind == reflect.Int || e.term.kind == reflect.Int64
 	if !isWide || len(e.term.offsets) != 1 {
 		return i
@@ -67,13 +68,13 @@ func entryTypeOf(goType reflect.Type) *entryType {
 	if isKnown {
 		return entry
 	}
-	if inner, isPointer := pointedTo(goType); inner.Kind() == reflect.Struct {
+	if inner, isPointer := derefType(goType); inner.Kind() == reflect.Struct {
 		all := fieldsOf(inner)
-		term := entryTermName.number(all)
+		term := entryTermName.findInteger(all)
 		if term == nil {
-			term = onlyNumberBesideCommand(all)
+			term = findTermByElimination(all)
 		}
-		if term != nil && !slices.ContainsFunc(all, isOfConnection) {
+		if term != nil && !slices.ContainsFunc(all, isRPCEndpoint) {
 			entry = &entryType{isPointer: isPointer, size: goType.Size(), term: term}
 			entry.findIndexes(all)
 			for _, f := range all {
@@ -90,23 +91,23 @@ func entryTypeOf(goType reflect.Type) *entryType {
 	return entry
 }
 
-// isOfConnection reports whether f is an RPC endpoint. This distinguishes a per-peer struct from a
+// isRPCEndpoint reports whether f is an RPC endpoint. This distinguishes a per-peer struct from a
 // log entry, since both can contain a term.
-func isOfConnection(f *field) bool {
-	inner, _ := pointedTo(f.goType)
+func isRPCEndpoint(f *field) bool {
+	inner, _ := derefType(f.goType)
 	return inner.Name() == "ClientEnd"
 }
 
 func (e *entryType) findIndexes(all []*field) {
-	e.index, e.serviceIndex = logIndexName.number(all), serviceIndexName.number(all)
+	e.index, e.serviceIndex = logIndexName.findInteger(all), serviceIndexName.findInteger(all)
 	if e.index == nil || e.serviceIndex == nil {
-		e.index, e.serviceIndex = entryIndexName.number(all), nil
+		e.index, e.serviceIndex = entryIndexName.findInteger(all), nil
 	}
 }
 
-// onlyNumberBesideCommand finds a term field with an unconventional name: the only integer, other
+// findTermByElimination finds a term field with an unconventional name: the only integer, other
 // than the index, in a struct that has a command.
-func onlyNumberBesideCommand(all []*field) (term *field) {
+func findTermByElimination(all []*field) (term *field) {
 	hasCommand := false
 	for _, f := range all {
 		switch {

@@ -20,23 +20,23 @@ type field struct {
 	pick func(reflect.Value) reflect.Value
 }
 
-func (f *field) address(of unsafe.Pointer) unsafe.Pointer {
+func (f *field) address(base unsafe.Pointer) unsafe.Pointer {
 	for i, offset := range f.offsets {
 		if i > 0 {
-			of = *(*unsafe.Pointer)(of)
+			base = *(*unsafe.Pointer)(base)
 		}
-		if of == nil {
+		if base == nil {
 			return nil
 		}
-		of = unsafe.Add(of, offset)
+		base = unsafe.Add(base, offset)
 	}
-	return of
+	return base
 }
 
 // int reads an integer. It returns -1 if a pointer on the path is nil or the value is not an
 // integer.
-func (f *field) int(of unsafe.Pointer) int {
-	at := f.address(of)
+func (f *field) int(base unsafe.Pointer) int {
+	at := f.address(base)
 	if at == nil {
 		return -1
 	}
@@ -58,7 +58,7 @@ func (f *field) int(of unsafe.Pointer) int {
 	case reflect.Uint8, reflect.Bool:
 		return int(*(*uint8)(at))
 	case reflect.Interface:
-		if held := f.value(of).Elem(); isInteger(held.Kind()) {
+		if held := f.value(base).Elem(); isInteger(held.Kind()) {
 			return toInt(held)
 		}
 	}
@@ -66,8 +66,8 @@ func (f *field) int(of unsafe.Pointer) int {
 }
 
 // value returns the field's value, or the zero Value if a pointer on the path is nil.
-func (f *field) value(of unsafe.Pointer) reflect.Value {
-	at := f.address(of)
+func (f *field) value(base unsafe.Pointer) reflect.Value {
+	at := f.address(base)
 	if at == nil {
 		return reflect.Value{}
 	}
@@ -80,34 +80,34 @@ func (f *field) value(of unsafe.Pointer) reflect.Value {
 
 func isInteger(kind reflect.Kind) bool { return kind >= reflect.Int && kind <= reflect.Uint64 }
 
-// structsMax is the maximum nesting depth of a field within a server.
-const structsMax = 3
+// maxStructDepth is the maximum nesting depth of a field within a server.
+const maxStructDepth = 3
 
 // fieldsOf lists the fields of a struct and of its nested structs, shallowest first.
 func fieldsOf(goType reflect.Type) []*field {
 	var all []*field
-	var visit func(way []uintptr, path string, outer ...reflect.Type)
-	visit = func(way []uintptr, path string, outer ...reflect.Type) {
-		of := outer[len(outer)-1]
-		for i := range of.NumField() {
-			part := of.Field(i)
-			offsets := append([]uintptr{}, way...)
+	var visit func(parentOffsets []uintptr, path string, outer ...reflect.Type)
+	visit = func(parentOffsets []uintptr, path string, outer ...reflect.Type) {
+		base := outer[len(outer)-1]
+		for i := range base.NumField() {
+			part := base.Field(i)
+			offsets := append([]uintptr{}, parentOffsets...)
 			offsets[len(offsets)-1] += part.Offset
 			if implementations[part.Type] != nil {
 				offsets[len(offsets)-1] += unsafe.Sizeof(uintptr(0)) // skip the type word
 			}
 			f := &field{name: part.Name, path: path + part.Name, offsets: offsets,
 				kind: part.Type.Kind(), goType: part.Type}
-			switch inner, isPointer := pointedTo(part.Type); {
+			switch inner, isPointer := derefType(part.Type); {
 			case part.Type.Kind() == reflect.Struct && part.Type.PkgPath() == "sync/atomic":
-				if f.openAtomic() {
+				if f.unwrapAtomic() {
 					all = append(all, f)
 				}
 			case isPointer && isInteger(inner.Kind()):
 				f.kind, f.offsets = inner.Kind(), append(offsets, 0)
 				all = append(all, f)
-			case inner.Kind() != reflect.Struct || len(outer) > structsMax ||
-				slices.Contains(outer, inner) || !isOfStudent(inner) || isMutex(inner):
+			case inner.Kind() != reflect.Struct || len(outer) > maxStructDepth ||
+				slices.Contains(outer, inner) || !isStudentType(inner) || isMutex(inner):
 				all = append(all, f)
 			case isPointer:
 				visit(append(offsets, 0), f.path+".", append(outer, inner)...)
@@ -153,7 +153,7 @@ func findImplementations(server reflect.Value) {
 	}
 }
 
-func pointedTo(goType reflect.Type) (inner reflect.Type, isPointer bool) {
+func derefType(goType reflect.Type) (inner reflect.Type, isPointer bool) {
 	if held := implementations[goType]; held != nil {
 		goType = held
 	}
@@ -163,9 +163,9 @@ func pointedTo(goType reflect.Type) (inner reflect.Type, isPointer bool) {
 	return goType, false
 }
 
-// openAtomic redirects f to the value inside an atomic.Int32 or a similar type, and reports whether
-// it succeeded.
-func (f *field) openAtomic() bool {
+// unwrapAtomic redirects f to the value inside an atomic.Int32 or a similar type, and reports
+// whether it succeeded.
+func (f *field) unwrapAtomic() bool {
 	inner, ok := f.goType.FieldByName("v")
 	if !ok || !isInteger(inner.Type.Kind()) && inner.Type.Kind() != reflect.Interface {
 		return false
@@ -177,9 +177,9 @@ func (f *field) openAtomic() bool {
 
 func isMutex(goType reflect.Type) bool { return goType.PkgPath() == "raftkit/sync" }
 
-// isOfStudent reports whether a type is defined by the student rather than by the lab or the
+// isStudentType reports whether a type is defined by the student rather than by the lab or the
 // standard library. The kit's sync types also count.
-func isOfStudent(goType reflect.Type) bool {
+func isStudentType(goType reflect.Type) bool {
 	path := goType.PkgPath()
 	if goType.Name() == "Persister" || strings.HasSuffix(path, "labrpc") {
 		return false
@@ -193,35 +193,35 @@ func isOfStudent(goType reflect.Type) bool {
 }
 
 // A namePattern matches the names that students commonly give to a field.
-type namePattern struct{ is, isNot *regexp.Regexp }
+type namePattern struct{ include, exclude *regexp.Regexp }
 
-func pattern(is, isNot string) namePattern {
-	p := namePattern{is: regexp.MustCompile("(?i)" + is)}
-	if isNot != "" {
-		p.isNot = regexp.MustCompile("(?i)" + isNot)
+func newNamePattern(include, exclude string) namePattern {
+	p := namePattern{include: regexp.MustCompile("(?i)" + include)}
+	if exclude != "" {
+		p.exclude = regexp.MustCompile("(?i)" + exclude)
 	}
 	return p
 }
 
 func (p namePattern) matches(name string) bool {
 	name = strings.ReplaceAll(name, "_", "")
-	return p.is.MatchString(name) && !p.excludes(name)
+	return p.include.MatchString(name) && !p.excludes(name)
 }
 
 func (p namePattern) excludes(name string) bool {
-	return p.isNot != nil && p.isNot.MatchString(name)
+	return p.exclude != nil && p.exclude.MatchString(name)
 }
 
-// number returns the integer field whose name matches best, or nil. The parent's name also counts:
-// lastLog.Term is not the server's term, and snapshot.Index is where the log starts.
-func (p namePattern) number(all []*field) *field {
-	for _, isGood := range []func(f *field) bool{
+// findInteger returns the integer field whose name matches best, or nil. The parent's name also
+// counts: lastLog.Term is not the server's term, and snapshot.Index is where the log starts.
+func (p namePattern) findInteger(all []*field) *field {
+	for _, accept := range []func(f *field) bool{
 		func(f *field) bool { return p.matches(f.name) && !p.excludes(f.longName()) },
 		func(f *field) bool { return p.matches(f.name) },
 		func(f *field) bool { return p.matches(f.longName()) },
 	} {
 		for _, f := range all {
-			if isInteger(f.kind) && isGood(f) {
+			if isInteger(f.kind) && accept(f) {
 				return f
 			}
 		}
@@ -229,16 +229,16 @@ func (p namePattern) number(all []*field) *field {
 	return nil
 }
 
-// state finds a state variable of the server. It prefers the name used in the Raft paper, because
-// leaderCommitIndex may be declared before commitIndex. The value may be held in an interface, such
-// as an atomic.Value.
-func (p namePattern) state(all []*field, inPaper string) *field {
+// findStateField finds a state variable of the server. It prefers the name used in the Raft paper,
+// because leaderCommitIndex may be declared before commitIndex. The value may be held in an
+// interface, such as an atomic.Value.
+func (p namePattern) findStateField(all []*field, paperName string) *field {
 	for _, f := range all {
-		if isInteger(f.kind) && strings.EqualFold(f.path, inPaper) {
+		if isInteger(f.kind) && strings.EqualFold(f.path, paperName) {
 			return f
 		}
 	}
-	if f := p.number(all); f != nil {
+	if f := p.findInteger(all); f != nil {
 		return f
 	}
 	for _, f := range all {
@@ -249,36 +249,38 @@ func (p namePattern) state(all []*field, inPaper string) *field {
 	return nil
 }
 
-const notOfServer = "last|log|snap|incl|prev|time|count|num|chan|grant|recv|receiv|got"
+const nonStateNames = "last|log|snap|incl|prev|time|count|num|chan|grant|recv|receiv|got"
 
 // Patterns for the field names of a server, matched after removing underscores.
 var (
-	termName = pattern("^(cur|current|my|now)?term(id|num)?$|cur.*term", notOfServer)
-	voteName = pattern("^vot(e|ed)?(for|to|id|ee|who|candidate.*)?$|vot.*(for|to)$", notOfServer)
+	termName = newNamePattern("^(cur|current|my|now)?term(id|num)?$|cur.*term", nonStateNames)
+	voteName = newNamePattern("^vot(e|ed)?(for|to|id|ee|who|candidate.*)?$|vot.*(for|to)$",
+		nonStateNames)
 	// Fields that indicate whether the server has voted, if the vote has no sentinel value.
-	hasVotedName = pattern("^(is|has|have|already)?vot(e|ed)(state|status|flag|yet)?$", "")
-	voteTermName = pattern("vot.*term$|term.*vot(e|ed)$", "")
-	roleName     = pattern("^(.*state|.*role|.*status|identity|.*leader|kind|type|character|position|"+
+	hasVotedName = newNamePattern("^(is|has|have|already)?vot(e|ed)(state|status|flag|yet)?$", "")
+	voteTermName = newNamePattern("vot.*term$|term.*vot(e|ed)$", "")
+	roleName     = newNamePattern("^(.*state|.*role|.*status|identity|.*leader|kind|type|character|position|"+
 		"who|rafttype|servertype|mode|id(en)?t.*)$", "vot|snap|log|persist")
-	commitName = pattern("com+it.*(ind|idx|id$|log|pos|point|ptr|cursor)|"+
+	commitName = newNamePattern("com+it.*(ind|idx|id$|log|pos|point|ptr|cursor)|"+
 		"(last|max|highest|high).*com+it|^com+it(t?ed)?(to)?$", "term|time|count|chan|old|prev")
-	appliedName = pattern("last.*appl|appl.*(ind|idx|id$|pos|point|ptr|cursor|upto)|^applied(to)?$",
+	appliedName = newNamePattern("last.*appl|appl.*(ind|idx|id$|pos|point|ptr|cursor|upto)|^applied(to)?$",
 		"term|time|count|chan")
 	// The index at which the log starts after a snapshot.
-	baseName = pattern("last.*incl.*(ind|idx)|incl.*(ind|idx)|snap.*(ind|idx|end|last|pos|id$)|"+
+	logBaseName = newNamePattern("last.*incl.*(ind|idx)|incl.*(ind|idx)|snap.*(ind|idx|end|last|pos|id$)|"+
 		"(ind|idx).*snap|(last|latest).*snap.*|.*base.*|.*offset.*|.*trunc.*|.*compact.*|"+
 		"first.*(ind|idx|log)|start.*(ind|idx|log)|begin.*(ind|idx|log)|"+
 		"(log|ind|idx).*(start|begin|first|head)|x.?index|zero.*ind|(ind|idx|index)0",
 		"term|time|next|match|commit|appl|chan|size|count")
-	endName = pattern("^(last|end|tail)(log)?(ind(ex)?|idx)$|"+
+	endName = newNamePattern("^(last|end|tail)(log)?(ind(ex)?|idx)$|"+
 		"^log(end|last|tail)(ind(ex)?|idx)?$", "snap|incl")
-	logName = pattern("log|entr", "apply|applied|pending|queue|buf|cache|tmp|temp")
+	logName = newNamePattern("log|entr", "apply|applied|pending|queue|buf|cache|tmp|temp")
 	// An interface that can hold the log.
-	storageName = pattern("log|entr|stor", "logger")
+	storageName = newNamePattern("log|entr|stor", "logger")
 	// A string that identifies this server to its peers.
-	ownName = pattern("^(my|own|self|server|node|peer)?(me|id|uuid|name)$", "")
+	ownName = newNamePattern("^(my|own|self|server|node|peer)?(me|id|uuid|name)$", "")
 	// The leader's match index for each follower.
-	matchName = pattern("match|replicated|acked", "")
+	matchName = newNamePattern("match|replicated|acked", "")
 	// The terms of all entries, if they are stored separately from the commands.
-	logTermsName = pattern("(log|entr).*term|term.*(log|entr)|^terms$", "last|prev|incl|snap")
+	logTermsName = newNamePattern("(log|entr).*term|term.*(log|entr)|^terms$",
+		"last|prev|incl|snap")
 )

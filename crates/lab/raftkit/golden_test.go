@@ -17,8 +17,8 @@ const goldenFile = "../trace/tests/golden.jsonl"
 
 var update = flag.Bool("update", false, "rewrite "+goldenFile)
 
-// unstable replaces the values that depend on the kit's own source code or on real time.
-var unstable = map[*regexp.Regexp]string{
+// unstableValues replaces the values that depend on the kit's own source code or on real time.
+var unstableValues = map[*regexp.Regexp]string{
 	regexp.MustCompile(`\w+\.go:\d+( \w+\.go:\d+)*`): "raft.go:7",
 	regexp.MustCompile(`"in":"\w+"`):                 `"in":"run"`,
 	regexp.MustCompile(`"(ago|since)":\d+`):          `"$1":9`,
@@ -42,7 +42,7 @@ func TestGoldenTrace(t *testing.T) {
 		// The WASI host adds the time.
 		got += fmt.Sprintf("{\"us\":%d,%s\n", i+1, line[1:])
 	}
-	for pattern, replacement := range unstable {
+	for pattern, replacement := range unstableValues {
 		got = pattern.ReplaceAllString(got, replacement)
 	}
 	if *update {
@@ -80,7 +80,7 @@ func traceLab() {
 		CommandIndex int
 	}
 	ends, disk, applyCh := []*int{new(int), new(int)}, new(int), make(chan applyMsg)
-	EndMade(nil, ends[1], "0-1")
+	EndpointCreated(nil, ends[1], "0-1")
 	raft := &goldenRaft{votedFor: -1, log: []goldenEntry{{}}}
 	MakeCalled(ends, 0, disk, applyCh).MakeReturned(raft)
 	NetworkSet("Reliable", false)
@@ -89,44 +89,44 @@ func traceLab() {
 	raft.log = append(raft.log, goldenEntry{3, `say "hi"`})
 	Saved(disk)
 	StartReturned(raft, `say "hi"`, 1, 3, true)
-	call := CallBegins(ends[1], "Raft.AppendEntries", appendArgs{3, 0, raft.log[1:], math.NaN()})
-	orders := newMessageOrders()
-	for _, order := range []string{"hold", "release", "postpone"} {
-		orders.handle(order, call, 50)
+	call := CallStarted(ends[1], "Raft.AppendEntries", appendArgs{3, 0, raft.log[1:], math.NaN()})
+	controls := newMessageControls()
+	for _, command := range []string{"hold", "release", "postpone"} {
+		controls.handle(command, call, 50)
 	}
-	RequestArrives(call)
-	ReplyLeaves(call)
-	CallEnds(call, true, struct{ Success bool }{true})
-	CallEnds(CallBegins(ends[1], "Raft.RequestVote", struct{ Term int }{3}), false, nil)
+	DeliverRequest(call)
+	DeliverReply(call)
+	CallFinished(call, true, struct{ Success bool }{true})
+	CallFinished(CallStarted(ends[1], "Raft.RequestVote", struct{ Term int }{3}), false, nil)
 	raft.commitIndex, raft.lastApplied = 1, 1
 	Applied(applyCh, applyMsg{true, `say "hi"`, 1})
 	SnapshotReturned(raft, 1)
 	KillReturned(raft)
-	long := strings.Repeat("a", textMax+1)
-	Answered(Asked("client", "Put", `"k"`, long, 4), "OK")
-	Answered(Asked("client", "Get", `"k"`), long+"b", 5, "OK")
+	long := strings.Repeat("a", maxTextLen+1)
+	ClientRequestFinished(ClientRequestStarted("client", "Put", `"k"`, long, 4), "OK")
+	ClientRequestFinished(ClientRequestStarted("client", "Get", `"k"`), long+"b", 5, "OK")
 }
 
 func traceTinyKV() {
 	data := new(int)
-	DisksOf(1, data, new(int))
-	PeerMade(1, 1, 2, 1, regionOf(1, "a", "m", 2))
-	tellStore(1, true)
+	RegisterDatabases(1, data, new(int))
+	PeerCreated(1, 1, 2, 1, encodeRegion(1, "a", "m", 2))
+	traceStoreStatus(1, true)
 	rows := []Row{{[]byte("default_b"), []byte("1")}, {[]byte("default_c"), nil}}
-	Commits(data, append(rows, Row{stateKey(raftPrefix, 1, applyState), proto(1, 6)}))
-	RowsChange(data, rows)
+	RowsCommitted(data, append(rows, Row{stateKey(raftPrefix, 1, applyState), encodeProto(1, 6)}))
+	RowsChanged(data, rows)
 	peer := Peer{Members: func() []uint64 { return []uint64{2} }, awaitsSnapshot: true}
-	peer.tell(PeerNumbers{ID: 2, Term: 5, Commit: 6, Applied: 6})
-	Message{To: 9, Term: 5, Kind: heartbeatKind}.tell(replicas[2], nil)
+	peer.traceState(PeerState{ID: 2, Term: 5, Commit: 6, Applied: 6})
+	Message{To: 9, Term: 5, Kind: heartbeatKind}.traceRequest(replicas[2], nil)
 	callback := Callback{replica: replicas[2]}
 	callback.Done(Response{})
 	callback.Done(Response{})
 	StoreReplied(1, 1, false, nil)
-	outages[1].since = time.Now().Add(-unservedTime)
+	outages[1].since = time.Now().Add(-outageThreshold)
 	StoreReplied(1, 1, true, &protocolError{NotLeader: &struct{}{}})
 	StoreReplied(1, 1, true, (*protocolError)(nil))
-	workers[1] = &worker{isStill: true}
-	replicas[2].works()
-	PeerMade(1, 2, 2, 0, nil)
+	workers[1] = &worker{isStalled: true}
+	replicas[2].recordProgress()
+	PeerCreated(1, 2, 2, 0, nil)
 	StoreStopped(1)
 }

@@ -12,31 +12,32 @@ type holder struct {
 	wasSeen        bool   // it also held the mutex at the previous check
 }
 
-// lockedLast is the most recently locked mutex. LockedAt resets it.
-var lockedLast *MutexHook
+// lastLockedMutex is the most recently locked mutex. LockedAt resets it.
+var lastLockedMutex *MutexHook
 
 // Locked is called after a mutex is locked.
 func (m *MutexHook) Locked() {
 	m.IsHeld = true
-	if goroutine != nil {
-		m.holder, lockedLast = holder{goroutine: goroutine()}, m
+	if goroutineID != nil {
+		m.holder, lastLockedMutex = holder{goroutine: goroutineID()}, m
 	}
 }
 
 // LockedAt is called after a locking statement with its location. Walking the stack would be too
 // slow.
 func LockedAt(line, function string) {
-	if m := lockedLast; m != nil && m.holder.goroutine == goroutine() {
-		m.holder.line, m.holder.function, lockedLast = line, function, nil
+	if m := lastLockedMutex; m != nil && m.holder.goroutine == goroutineID() {
+		m.holder.line, m.holder.function, lastLockedMutex = line, function, nil
 	}
 }
 
-// lookPause is the interval between checks of the mutexes. No correct server holds one that long.
-const lookPause = 20 * time.Second
+// lockPollInterval is the interval between checks of the mutexes. No correct server holds one that
+// long.
+const lockPollInterval = 20 * time.Second
 
 // watchHolders periodically traces the goroutines that hold a mutex across two consecutive checks.
 func watchHolders() {
-	time.AfterFunc(lookPause, func() {
+	time.AfterFunc(lockPollInterval, func() {
 		kitLock.Lock()
 		defer kitLock.Unlock()
 		for _, s := range running {

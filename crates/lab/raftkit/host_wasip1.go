@@ -37,15 +37,15 @@ func begin() { go runTests() }
 //go:wasmexport raftkit_step
 func step(microseconds int32) { time.Sleep(time.Duration(microseconds) * time.Microsecond) }
 
-// ordersMax is the maximum number of command bytes read at once.
-const ordersMax = 4096
+// maxCommandBytes is the maximum number of command bytes read at once.
+const maxCommandBytes = 4096
 
-// takeOrders reads the user's commands from standard input. They run during the next step.
+// readCommands reads the user's commands from standard input. They run during the next step.
 //
 //go:wasmexport raftkit_take_orders
-func takeOrders() {
-	buffer := make([]byte, ordersMax)
+func readCommands() {
+	buffer := make([]byte, maxCommandBytes)
 	if size, _ := syscall.Read(0, buffer); size > 0 {
-		go executeOrders(string(buffer[:size]))
+		go executeCommands(string(buffer[:size]))
 	}
 }

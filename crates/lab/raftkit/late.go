@@ -13,11 +13,11 @@ import (
 
 // A request is a server's RPC that is awaiting its reply.
 type request struct {
-	sender     *Server
-	to         int
-	term, vote int // the sender's state when it sent the request
-	isForVote  bool
-	match      int // the sender's match index for the receiver; see MatchSet
+	sender        *Server
+	to            int
+	term, vote    int // the sender's state when it sent the request
+	isVoteRequest bool
+	match         int // the sender's match index for the receiver; see MatchSet
 }
 
 // isOutdated reports whether the sender is a candidate or leader again, in a later term.
@@ -26,48 +26,49 @@ func (r *request) isOutdated() bool {
 	if now[termPart] <= r.term {
 		return false
 	}
-	if r.isForVote {
-		return now[votePart] == r.vote && now[leadsPart] == 0
+	if r.isVoteRequest {
+		return now[votePart] == r.vote && now[leaderPart] == 0
 	}
-	return now[leadsPart] == 1
+	return now[leaderPart] == 1
 }
 
-// againMax is the maximum time that a message is held while waiting for its sender's reelection.
-const againMax = time.Minute
+// maxReelectionWait is the maximum time that a message is held while waiting for its sender's
+// reelection.
+const maxReelectionWait = time.Minute
 
-// returnLate holds one in eight replies until it is outdated or a random delay expires. In
+// delayReply holds one in eight replies until it is outdated or a random delay expires. In
 // addition, one successful reply per server is held until the server is reelected, if it loses
 // leadership in the meantime.
-func (r *request) returnLate(reply any) {
-	if late <= 0 {
+func (r *request) delayReply(reply any) {
+	if maxExtraDelay <= 0 {
 		return
 	}
 	s, wait, isLong := r.sender, 0, false
-	if !r.isForVote && !s.hasLateReply && saysYes(reflect.ValueOf(reply)) {
-		wait, isLong, s.hasLateReply = late, true, true
+	if !r.isVoteRequest && !s.hasLateReply && isSuccessReply(reflect.ValueOf(reply)) {
+		wait, isLong, s.hasLateReply = maxExtraDelay, true, true
 		defer func() { s.hasLateReply = false }()
 	} else if randomBelow(8) == 0 {
-		wait = randomBelow(late)
+		wait = randomBelow(maxExtraDelay)
 	}
 	if wait == 0 {
 		return
 	}
-	over := time.After(time.Duration(wait) * time.Microsecond)
+	timeout := time.After(time.Duration(wait) * time.Microsecond)
 	for !s.isKilled && !r.isOutdated() {
 		select {
-		case <-s.nextRole():
-		case <-over:
+		case <-s.roleChangeChan():
+		case <-timeout:
 			now := &s.reported.numbers
-			if !isLong || now[termPart] == r.term && now[leadsPart] == 1 {
+			if !isLong || now[termPart] == r.term && now[leaderPart] == 1 {
 				return
 			}
-			isLong, over = false, time.After(againMax)
+			isLong, timeout = false, time.After(maxReelectionWait)
 		}
 	}
 }
 
-// saysYes reports whether a reply has a bool field that is true, or has no bool fields.
-func saysYes(reply reflect.Value) bool {
+// isSuccessReply reports whether a reply has a bool field that is true, or has no bool fields.
+func isSuccessReply(reply reflect.Value) bool {
 	for reply.Kind() == reflect.Pointer || reply.Kind() == reflect.Interface {
 		reply = reply.Elem()
 	}
@@ -83,8 +84,8 @@ func saysYes(reply reflect.Value) bool {
 	return !hasFlag
 }
 
-// nextRole returns a channel that is closed when the server's term or role changes.
-func (s *Server) nextRole() <-chan struct{} {
+// roleChangeChan returns a channel that is closed when the server's term or role changes.
+func (s *Server) roleChangeChan() <-chan struct{} {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	if s.roleChanges == nil {
@@ -93,7 +94,7 @@ func (s *Server) nextRole() <-chan struct{} {
 	return s.roleChanges
 }
 
-// roleChanged wakes the goroutines that are waiting on nextRole.
+// roleChanged wakes the goroutines that are waiting on roleChangeChan.
 func (s *Server) roleChanged() {
 	if s.roleChanges != nil {
 		close(s.roleChanges)
@@ -101,36 +102,37 @@ func (s *Server) roleChanged() {
 	}
 }
 
-// changeStep is the interval at which a held message polls for changes.
-const changeStep = 10 * time.Millisecond
+// changePollInterval is the interval at which a held message polls for changes.
+const changePollInterval = 10 * time.Millisecond
 
-// leaveLate holds some requests whose entries alias the log until those entries are overwritten. At
-// most one request per server is held. It is held longer if the server loses leadership.
-func (s *Server) leaveLate(args any) {
+// delayRequest holds some requests whose entries alias the log until those entries are overwritten.
+// At most one request per server is held. It is held longer if the server loses leadership.
+func (s *Server) delayRequest(args any) {
 	if s.hasLateRequest {
 		return
 	}
-	terms := s.termsOfShared(reflect.ValueOf(args))
+	terms := s.aliasedTermsHasher(reflect.ValueOf(args))
 	if terms == nil || randomBelow(4) != 0 {
 		return
 	}
 	s.hasLateRequest = true
 	defer func() { s.hasLateRequest = false }()
 	before, term := terms(), s.reported.numbers[termPart]
-	usual := time.Duration(late) * time.Microsecond
-	for waited := time.Duration(0); waited < againMax && !s.isKilled; waited += changeStep {
+	normalDelay := time.Duration(maxExtraDelay) * time.Microsecond
+	for waited := time.Duration(0); waited < maxReelectionWait &&
+		!s.isKilled; waited += changePollInterval {
 		now := &s.reported.numbers
-		isLeading := now[termPart] == term && now[leadsPart] == 1
-		if terms() != before || isLeading && waited >= usual {
+		isLeading := now[termPart] == term && now[leaderPart] == 1
+		if terms() != before || isLeading && waited >= normalDelay {
 			return
 		}
-		time.Sleep(changeStep)
+		time.Sleep(changePollInterval)
 	}
 }
 
-// termsOfShared returns a function that hashes the terms of a request's entries. It returns nil
-// unless the entries alias the sender's log.
-func (s *Server) termsOfShared(args reflect.Value) func() int {
+// aliasedTermsHasher returns a function that hashes the terms of a request's entries. It returns
+// nil unless the entries alias the sender's log.
+func (s *Server) aliasedTermsHasher(args reflect.Value) func() int {
 	if s.layout == nil || !s.layout.log.isKnown() || s.layout.log.isMap {
 		return nil
 	}
@@ -162,33 +164,33 @@ func (s *Server) termsOfShared(args reflect.Value) func() int {
 	return nil
 }
 
-// ApplyBegins is called before a server sends on a channel that may be its apply channel. If the
-// service has not received the server's snapshot yet, half of the senders wait to be overtaken by
-// another. This cannot reorder messages if a single goroutine sends all of them.
-func ApplyBegins(applyCh any) {
-	if late <= 0 {
+// BeforeApplySend is called before a server sends on a channel that may be its apply channel. If
+// the service has not received the server's snapshot yet, half of the senders wait to be overtaken
+// by another. This cannot reorder messages if a single goroutine sends all of them.
+func BeforeApplySend(applyCh any) {
+	if maxExtraDelay <= 0 {
 		return
 	}
-	s := lateApplier(applyCh)
+	s := pickDelayedApplier(applyCh)
 	if s == nil {
 		return
 	}
 	defer func() { s.hasLateApply = false }()
-	before, most := s.delivered, time.Duration(late/4)*time.Microsecond
-	for waited := time.Duration(0); waited < most; waited += changeStep {
+	before, maxWait := s.delivered, time.Duration(maxExtraDelay/4)*time.Microsecond
+	for waited := time.Duration(0); waited < maxWait; waited += changePollInterval {
 		if s.isKilled || s.delivered != before {
 			return
 		}
-		time.Sleep(changeStep)
+		time.Sleep(changePollInterval)
 	}
 }
 
-// lateApplier returns the server that owns an apply channel if the sender should wait, or nil. A
-// sender that holds the server's lock cannot be overtaken, so it does not wait.
-func lateApplier(applyCh any) *Server {
+// pickDelayedApplier returns the server that owns an apply channel if the sender should wait, or
+// nil. A sender that holds the server's lock cannot be overtaken, so it does not wait.
+func pickDelayedApplier(applyCh any) *Server {
 	kitLock.Lock()
 	defer kitLock.Unlock()
-	s := appliers[addressOf(applyCh)]
+	s := serversByApplyCh[addressOf(applyCh)]
 	if s == nil || s.hasLateApply || s.main != nil && s.main.IsHeld {
 		return nil
 	}

@@ -31,8 +31,8 @@ type layout struct {
 	// The initial values. Solutions with zero-based indexes start at -1.
 	commitStart, appliedStart int
 	// How much each index dropped at the first snapshot, and the index of that snapshot.
-	commitFalls, appliedFalls, firstSnapshot int
-	isShown                                  bool
+	commitDrop, appliedDrop, firstSnapshot int
+	isTraced                               bool
 }
 
 var layouts = map[reflect.Type]*layout{}
@@ -42,22 +42,23 @@ func layoutOf(goType reflect.Type) *layout {
 	if l != nil {
 		return l
 	}
-	every := fieldsOf(goType)
-	all := slices.DeleteFunc(slices.Clone(every), func(f *field) bool { return !f.changesIn(goType) })
+	allFields := fieldsOf(goType)
+	all := slices.DeleteFunc(slices.Clone(allFields),
+		func(f *field) bool { return !f.isMutable(goType) })
 	l = &layout{
 		goType:  goType,
-		term:    termName.state(all, "currentTerm"),
-		commit:  commitName.state(all, "commitIndex"),
-		applied: appliedName.state(all, "lastApplied"),
+		term:    termName.findStateField(all, "currentTerm"),
+		commit:  commitName.findStateField(all, "commitIndex"),
+		applied: appliedName.findStateField(all, "lastApplied"),
 		role:    findRole(all),
 		leaders: map[int]bool{},
 		log:     findLog(all),
-		match:   matchField(every),
+		match:   findMatchField(allFields),
 	}
 	if l.log == nil {
-		l.log = findLog(every)
+		l.log = findLog(allFields)
 	}
-	l.findVote(all, every)
+	l.findVote(all, allFields)
 	layouts[goType] = l
 	l.markAssignments()
 	return l
@@ -78,28 +79,29 @@ func findRole(all []*field) (role *field) {
 	return role
 }
 
-// begin records the initial values of the very first server, whose log is empty, and traces the
-// layout.
-func (l *layout) begin(server unsafe.Pointer) {
-	if l.isShown {
+// initialize records the initial values of the very first server, whose log is empty, and traces
+// the layout.
+func (l *layout) initialize(server unsafe.Pointer) {
+	if l.isTraced {
 		return
 	}
-	l.isShown = true
+	l.isTraced = true
 	if l.log != nil {
-		l.log.begin(server)
+		l.log.initialize(server)
 	}
 	if l.log == nil || !l.log.hasDummy {
-		l.commitStart, l.appliedStart = startOf(l.commit, server), startOf(l.applied, server)
+		l.commitStart, l.appliedStart = initialIndex(l.commit, server), initialIndex(l.applied,
+			server)
 	}
 	if l.role != nil {
-		l.leaders[l.roleIn(server)] = false
+		l.leaders[l.readRole(server)] = false
 	}
-	l.beginVote(server)
+	l.initVote(server)
 	line := newLine()
 	line = append(line.key("kit"), '{')
-	for _, one := range l.named() {
-		if one.field != nil {
-			line = line.text(one.name, one.field.path)
+	for _, named := range l.namedFields() {
+		if named.field != nil {
+			line = line.text(named.name, named.field.path)
 		}
 	}
 	line = line.boolean("dummy", l.log != nil && l.log.hasDummy)
@@ -107,9 +109,9 @@ func (l *layout) begin(server unsafe.Pointer) {
 	append(line, ',').write()
 }
 
-// countFrom adjusts the initial values after the log's indexes are shifted. With a dummy entry at
-// index 0, a commit index of -1 precedes the dummy rather than entry 1.
-func (l *layout) countFrom(shift int) {
+// adjustStartIndexes adjusts the initial values after the log's indexes are shifted. With a dummy
+// entry at index 0, a commit index of -1 precedes the dummy rather than entry 1.
+func (l *layout) adjustStartIndexes(shift int) {
 	for _, start := range []*int{&l.commitStart, &l.appliedStart} {
 		if shift == -1 && *start == -1 {
 			*start = 0
@@ -117,23 +119,23 @@ func (l *layout) countFrom(shift int) {
 	}
 }
 
-func startOf(f *field, server unsafe.Pointer) int {
+func initialIndex(f *field, server unsafe.Pointer) int {
 	if f == nil || f.kind == reflect.Interface && !f.value(server).Elem().IsValid() {
 		return 0
 	}
 	return min(0, f.int(server))
 }
 
-// changesIn reports whether any assignment can change a field after Make. The course's skeleton
+// isMutable reports whether any assignment can change a field after Make. The course's skeleton
 // declares fields that many students never use.
-func (f *field) changesIn(server reflect.Type) bool {
-	names := ownersOf(server, f.path)
+func (f *field) isMutable(server reflect.Type) bool {
+	names := qualifiedFields(server, f.path)
 	if names == nil || len(Assignments) == 0 {
 		return true
 	}
 	for _, assignment := range Assignments {
 		for _, name := range names {
-			if !assignment.IsFirst && strings.Contains(assignment.Fields, name) {
+			if !assignment.OnlyInMake && strings.Contains(assignment.Fields, name) {
 				return true
 			}
 		}
@@ -147,23 +149,23 @@ type namedField struct {
 	part  part
 }
 
-// named returns all fields that the kit reads, each with the state part that it affects.
-func (l *layout) named() []namedField {
+// namedFields returns all fields that the kit reads, each with the state part that it affects.
+func (l *layout) namedFields() []namedField {
 	all := []namedField{
 		{"term", l.term, termPart},
 		{"vote", l.vote, votePart},
 		{"votes", l.votes, votePart},
 		{"hasVoted", l.hasVoted, votePart},
 		{"voteTerm", l.voteTerm, votePart},
-		{"role", l.role, leadsPart},
+		{"role", l.role, leaderPart},
 		{"commit", l.commit, commitPart},
 		{"applied", l.applied, appliedPart},
 	}
 	if l.log != nil {
 		all = append(all,
 			namedField{"log", l.log.field, logPart},
-			namedField{"base", l.log.base, cutPart},
-			namedField{"end", l.log.end, cutPart})
+			namedField{"base", l.log.base, truncationPart},
+			namedField{"end", l.log.end, truncationPart})
 	}
 	return all
 }
@@ -175,8 +177,8 @@ func toInt(v reflect.Value) int {
 	return int(v.Int())
 }
 
-// roleIn returns the server's role as an integer. Strings and types are hashed.
-func (l *layout) roleIn(server unsafe.Pointer) int {
+// readRole returns the server's role as an integer. Strings and types are hashed.
+func (l *layout) readRole(server unsafe.Pointer) int {
 	if l.role.kind != reflect.String && l.role.kind != reflect.Interface {
 		return l.role.int(server)
 	}
@@ -188,14 +190,14 @@ func (l *layout) roleIn(server unsafe.Pointer) int {
 	case !role.IsValid():
 		return -1
 	case role.Kind() == reflect.String:
-		return hashOf(role.String())
+		return hashString(role.String())
 	case isInteger(role.Kind()):
 		return toInt(role)
 	}
-	return hashOf(role.Type().String())
+	return hashString(role.Type().String())
 }
 
-func hashOf(text string) (hash int) {
+func hashString(text string) (hash int) {
 	for _, c := range []byte(text) {
 		hash = hash*31 + int(c)
 	}

@@ -39,15 +39,15 @@ func TestFieldsAreFoundByNamesAndTypes(t *testing.T) {
 	if term := l.term.int(server); term != 7 {
 		t.Errorf("term %d", term)
 	}
-	if l.voteIn(7, server) != 2 || l.voteIn(6, server) != -1 {
-		t.Errorf("votes %d and %d", l.voteIn(7, server), l.voteIn(6, server))
+	if l.voteInTerm(7, server) != 2 || l.voteInTerm(6, server) != -1 {
+		t.Errorf("votes %d and %d", l.voteInTerm(7, server), l.voteInTerm(6, server))
 	}
 	if l.commit.int(server) != 5 || l.applied.int(server) != 4 {
 		t.Errorf("commit %d, applied %d", l.commit.int(server), l.applied.int(server))
 	}
-	before := l.roleIn(server)
-	if raft.status.role = "follower"; l.roleIn(server) == before {
-		t.Error("the role is not found")
+	before := l.readRole(server)
+	if raft.status.role = "follower"; l.readRole(server) == before {
+		t.Error("role field was not found")
 	}
 	var log logView
 	log.read(l.log, server)
@@ -56,8 +56,8 @@ func TestFieldsAreFoundByNamesAndTypes(t *testing.T) {
 	}
 	raft.lastApplied, raft.voteFor, raft.logs = nil, nil, nil
 	log.read(l.log, server)
-	if l.applied.int(server) != -1 || l.voteIn(7, server) != -1 || len(log.runs) != 0 {
-		t.Errorf("without values: %v", log)
+	if l.applied.int(server) != -1 || l.voteInTerm(7, server) != -1 || len(log.runs) != 0 {
+		t.Errorf("nil fields: got log %v", log)
 	}
 }
 
@@ -78,7 +78,7 @@ func TestEntryTermMayHaveAnyName(t *testing.T) {
 	}
 	for _, other := range []reflect.Type{reflect.TypeFor[message](), reflect.TypeFor[timer]()} {
 		if found := entryTypeOf(other); found != nil {
-			t.Errorf("%v is no entry, but %v", other, found)
+			t.Errorf("%v should not be detected as an entry type, got %v", other, found)
 		}
 	}
 }
@@ -98,16 +98,16 @@ func TestVoteRequiresHasVotedFlag(t *testing.T) {
 		{"", " voteRaft.commit_id_ voteRaft.choice voteRaft.has_voted ", false}}
 	raft := &voteRaft{}
 	s := &Server{raft: unsafe.Pointer(raft), layout: layoutOf(reflect.TypeFor[voteRaft]())}
-	s.layout.begin(s.raft)
-	if vote := s.layout.voteIn(1, s.raft); vote != -1 {
-		t.Errorf("a new server votes for %d", vote)
+	s.layout.initialize(s.raft)
+	if vote := s.layout.voteInTerm(1, s.raft); vote != -1 {
+		t.Errorf("new server: got vote %d, want -1", vote)
 	}
 	raft.has_voted, raft.commit_id_ = true, 4
-	if vote := s.layout.voteIn(1, s.raft); vote != 0 {
-		t.Errorf("it votes for %d", vote)
+	if vote := s.layout.voteInTerm(1, s.raft); vote != 0 {
+		t.Errorf("got vote %d, want 0", vote)
 	}
 	// The server does not track the applied index. The service has received entry 3.
-	s.delivered = indexOf(struct{ CommandIndex, SnapshotIndex int }{3, 0})
+	s.delivered = applyMsgIndex(struct{ CommandIndex, SnapshotIndex int }{3, 0})
 	if commit, applied := s.readCommit(), s.readApplied(); commit != 4 || applied != 3 {
 		t.Errorf("commit %d, applied %d", commit, applied)
 	}
@@ -128,7 +128,7 @@ func TestArbitraryValueEncodesAsJSON(t *testing.T) {
 	want := `{"is":{"Text":"\"...","Entries":[[2,1],[1,2]],"Data":{"size":9},"Next":null,` +
 		`"Any":{"size":1},"Number":0.5}}`
 	if got := strings.Join(hostLines, ""); got != want {
-		t.Errorf("%s\nand not\n%s", got, want)
+		t.Errorf("got:\n%s\nwant:\n%s", got, want)
 	}
 }
 
@@ -151,7 +151,7 @@ func TestFunctionNameOmitsReceiver(t *testing.T) {
 func TestIndexNamesMatchPtrAndCursor(t *testing.T) {
 	for _, names := range [][2]string{{"commit_ptr", "apply_ptr"}, {"commitCursor", "applyCursor"}} {
 		if !commitName.matches(names[0]) || !appliedName.matches(names[1]) {
-			t.Errorf("%v are not found", names)
+			t.Errorf("%v should match the index name patterns", names)
 		}
 	}
 }

@@ -8,10 +8,10 @@ import (
 )
 
 const (
-	// textMax is the maximum number of bytes traced per string.
-	textMax = 40
-	// depthMax is the maximum nesting depth of traced structs.
-	depthMax = 4
+	// maxTextLen is the maximum number of bytes traced per string.
+	maxTextLen = 40
+	// maxTraceDepth is the maximum nesting depth of traced structs.
+	maxTraceDepth = 4
 )
 
 // A line is a trace line under construction: an ASCII-only JSON object. Each field ends with a
@@ -35,12 +35,12 @@ func (l line) number(name string, n int) line {
 	return append(strconv.AppendInt(l.key(name), int64(n), 10), ',')
 }
 
-func (l line) boolean(name string, yes bool) line {
-	return append(strconv.AppendBool(l.key(name), yes), ',')
+func (l line) boolean(name string, value bool) line {
+	return append(strconv.AppendBool(l.key(name), value), ',')
 }
 
 func (l line) text(name, text string) line {
-	return append(quote(l.key(name), text), ',')
+	return append(appendQuoted(l.key(name), text), ',')
 }
 
 func (l line) numbers(name string, all []int) line {
@@ -56,7 +56,7 @@ func (l line) numbers(name string, all []int) line {
 
 // value appends an abbreviated form of an arbitrary value from the student's code.
 func (l line) value(name string, value any) line {
-	return append(short(l.key(name), reflect.ValueOf(value), 0), ',')
+	return append(appendSummary(l.key(name), reflect.ValueOf(value), 0), ',')
 }
 
 // object appends already encoded fields as a nested object, unless there are none.
@@ -75,9 +75,9 @@ func (l line) write() {
 	spareLine = l
 }
 
-func quote(l line, text string) line {
-	if len(text) > textMax {
-		text = text[:textMax]
+func appendQuoted(l line, text string) line {
+	if len(text) > maxTextLen {
+		text = text[:maxTextLen]
 	}
 	l = append(l, '"')
 	for i := 0; i < len(text); i++ {
@@ -93,13 +93,13 @@ func quote(l line, text string) line {
 	return append(l, '"')
 }
 
-func short(l line, v reflect.Value, depth int) line {
+func appendSummary(l line, v reflect.Value, depth int) line {
 	switch kind := v.Kind(); {
 	case kind == reflect.Pointer || kind == reflect.Interface:
 		if v.IsNil() {
 			return append(l, "null"...)
 		}
-		return short(l, v.Elem(), depth)
+		return appendSummary(l, v.Elem(), depth)
 	case v.CanInt():
 		return strconv.AppendInt(l, v.Int(), 10)
 	case v.CanUint():
@@ -109,42 +109,42 @@ func short(l line, v reflect.Value, depth int) line {
 	case kind == reflect.Bool:
 		return strconv.AppendBool(l, v.Bool())
 	case kind == reflect.String:
-		return quote(l, v.String())
-	case kind == reflect.Struct && depth < depthMax:
-		return shortStruct(l, v, depth+1)
+		return appendQuoted(l, v.String())
+	case kind == reflect.Struct && depth < maxTraceDepth:
+		return appendStructSummary(l, v, depth+1)
 	case kind == reflect.Slice:
 		if entry := entryTypeOf(v.Type().Elem()); entry != nil {
-			return shortEntries(l, v, entry)
+			return appendEntryRuns(l, v, entry)
 		}
-		return size(l, v.Len())
+		return appendSize(l, v.Len())
 	case kind == reflect.Map:
-		return size(l, v.Len())
+		return appendSize(l, v.Len())
 	}
 	return append(l, "null"...)
 }
 
-func shortStruct(l line, v reflect.Value, depth int) line {
+func appendStructSummary(l line, v reflect.Value, depth int) line {
 	l = append(l, '{')
 	for i := range v.NumField() {
 		if i > 0 {
 			l = append(l, ',')
 		}
-		l = short(l.key(v.Type().Field(i).Name), v.Field(i), depth)
+		l = appendSummary(l.key(v.Type().Field(i).Name), v.Field(i), depth)
 	}
 	return append(l, '}')
 }
 
-func size(l line, n int) line {
+func appendSize(l line, n int) line {
 	return append(strconv.AppendInt(append(l, "{\"size\":"...), int64(n), 10), '}')
 }
 
-// shortEntries appends entries in run-length encoding, as pairs of count and term.
-func shortEntries(l line, entries reflect.Value, entry *entryType) line {
+// appendEntryRuns appends entries in run-length encoding, as pairs of count and term.
+func appendEntryRuns(l line, entries reflect.Value, entry *entryType) line {
 	var runs [][2]int
 	for i := range entries.Len() {
 		runs = addToRuns(runs, entry.term.int(entry.at(entries.UnsafePointer(), i)))
 	}
-	return pairs(l, runs)
+	return appendPairs(l, runs)
 }
 
 // addToRuns adds one entry with this term to a run-length encoding.
@@ -156,18 +156,18 @@ func addToRuns(runs [][2]int, term int) [][2]int {
 	return append(runs, [2]int{1, term})
 }
 
-func pairs(l line, all [][2]int) line {
+func appendPairs(l line, all [][2]int) line {
 	l = append(l, '[')
-	for i, one := range all {
+	for i, p := range all {
 		if i > 0 {
 			l = append(l, ',')
 		}
-		l = pair(l, one[0], one[1])
+		l = appendPair(l, p[0], p[1])
 	}
 	return append(l, ']')
 }
 
-func pair(l line, a, b int) line {
+func appendPair(l line, a, b int) line {
 	l = append(strconv.AppendInt(append(l, '['), int64(a), 10), ',')
 	return append(strconv.AppendInt(l, int64(b), 10), ']')
 }

@@ -22,20 +22,20 @@ type logLayout struct {
 	// candidates lists the integer fields that could be the base, in case no name matches.
 	candidates []baseCandidate
 	isLearned  bool // the effect of a snapshot on the log has been observed
-	// keepsPlaces is true if a snapshot does not shorten the slice. It may clear the elements.
-	keepsPlaces bool
+	// keepsLength is true if a snapshot does not shorten the slice. It may clear the elements.
+	keepsLength bool
 	// end is a field next to the log that may hold its last index, or nil. Some solutions keep
 	// stale entries beyond it.
-	end            *field
-	isEnd, isNoEnd int // how often it did and did not match the last index
+	end                       *field
+	endMatches, endMismatches int // how often it did and did not match the last index
 	// fromZero is 1 if the indexes stored in entries are zero-based.
 	fromZero int
 	// hidesEntries is true if the service's indexes skip the no-op entries of new leaders.
 	hidesEntries bool
 	// shift holds the index corrections for a log without and with a snapshot.
 	shift [2]int
-	// errors counts the corrections so far.
-	errors int
+	// corrections counts the corrections so far.
+	corrections int
 }
 
 // A baseCandidate is an integer field of the server, with its initial value.
@@ -44,10 +44,11 @@ type baseCandidate struct {
 	start int
 }
 
-// errorsMax is the maximum number of index corrections. Beyond it, the log is no longer traced.
-const errorsMax = 3
+// maxCorrections is the maximum number of index corrections. Beyond it, the log is no longer
+// traced.
+const maxCorrections = 3
 
-func (l *logLayout) isKnown() bool { return l != nil && l.errors <= errorsMax }
+func (l *logLayout) isKnown() bool { return l != nil && l.corrections <= maxCorrections }
 
 func findLog(all []*field) *logLayout {
 	var log *logLayout
@@ -72,23 +73,23 @@ func findLog(all []*field) *logLayout {
 	if log == nil {
 		return nil
 	}
-	log.base = baseName.number(all)
+	log.base = logBaseName.findInteger(all)
 	for _, f := range all {
-		if isInteger(f.kind) && !entryTermName.is.MatchString(f.name) {
+		if isInteger(f.kind) && !entryTermName.include.MatchString(f.name) {
 			log.candidates = append(log.candidates, baseCandidate{field: f})
 		}
 	}
-	folder := strings.TrimSuffix(log.field.path, log.field.name)
+	parentPath := strings.TrimSuffix(log.field.path, log.field.name)
 	for _, f := range all {
 		isEnd := isInteger(f.kind) && endName.matches(f.name) && !endName.excludes(f.longName())
-		if isEnd && strings.HasPrefix(f.path, folder) {
+		if isEnd && strings.HasPrefix(f.path, parentPath) {
 			log.end = f
 		}
 	}
 	return log
 }
 
-func (l *logLayout) begin(server unsafe.Pointer) {
+func (l *logLayout) initialize(server unsafe.Pointer) {
 	if !l.isMap {
 		_, length := l.slice(server)
 		l.hasDummy = length > 0
@@ -123,17 +124,18 @@ func (l *logLayout) learnSnapshot(server unsafe.Pointer, index int, before *logV
 		return false
 	}
 	_, length := l.slice(server)
-	isCut := length < before.length
-	if !l.findBase(server, index, isCut) && !(isCut && l.beginsAtOwnIndex(server)) {
+	isCompacted := length < before.length
+	if !l.findBase(server, index, isCompacted) &&
+		!(isCompacted && l.dummyHasSnapshotIndex(server)) {
 		return false
 	}
-	l.isLearned, l.keepsPlaces = true, !isCut
+	l.isLearned, l.keepsLength = true, !isCompacted
 	if l.end != nil && l.end.int(server) < before.last {
-		l.isNoEnd++ // it is relative to the snapshot
+		l.endMismatches++ // it is relative to the snapshot
 	}
-	if isCut && length > 0 && l.entry.index == nil && !l.keepsOldEntries() {
+	if isCompacted && length > 0 && l.entry.index == nil && !l.keepsOldEntries() {
 		// The last entry keeps its index.
-		start, _ := l.begins(server)
+		start, _ := l.startIndex(server)
 		if shift := before.last - (length - 1) - start; shift == 1 || shift == -1 {
 			l.shift[1] += shift
 		}
@@ -141,18 +143,18 @@ func (l *logLayout) learnSnapshot(server unsafe.Pointer, index int, before *logV
 	return true
 }
 
-// beginsAtOwnIndex reports whether the log's dummy entry stores the snapshot index. This applies
-// only if there is no base field, or if the service's indexes differ from the log's.
-func (l *logLayout) beginsAtOwnIndex(server unsafe.Pointer) bool {
+// dummyHasSnapshotIndex reports whether the log's dummy entry stores the snapshot index. This
+// applies only if there is no base field, or if the service's indexes differ from the log's.
+func (l *logLayout) dummyHasSnapshotIndex(server unsafe.Pointer) bool {
 	entries, length := l.slice(server)
 	if !l.hasDummy || length == 0 || l.base != nil && !l.hidesEntries {
 		return false
 	}
-	return l.ownIndex(l.entry.at(entries, 0)) > l.fromZero
+	return l.storedIndex(l.entry.at(entries, 0)) > l.fromZero
 }
 
 // findBase looks for a field that has grown by the index of the first snapshot, or by one more.
-func (l *logLayout) findBase(server unsafe.Pointer, index int, isCut bool) bool {
+func (l *logLayout) findBase(server unsafe.Pointer, index int, isCompacted bool) bool {
 	isBase := func(f *field, start, ahead int) bool {
 		if f == nil || f.int(server)-start != index+ahead {
 			return false
@@ -163,7 +165,7 @@ func (l *logLayout) findBase(server unsafe.Pointer, index int, isCut bool) bool 
 	if isBase(l.base, l.baseStart, 0) || isBase(l.base, l.baseStart, 1) {
 		return true
 	}
-	if !isCut {
+	if !isCompacted {
 		return false // without a matching name, it could be any field
 	}
 	for ahead := range 2 {
@@ -185,7 +187,7 @@ func (l *logLayout) slice(server unsafe.Pointer) (entries unsafe.Pointer, length
 }
 
 // keepsOldEntries reports whether the slice keeps stale entries beyond the index in l.end.
-func (l *logLayout) keepsOldEntries() bool { return l.isEnd > 0 && l.isNoEnd == 0 }
+func (l *logLayout) keepsOldEntries() bool { return l.endMatches > 0 && l.endMismatches == 0 }
 
 // checkLog searches the log for a command passed to Start. If its index differs from the one that
 // Start returned, the kit has misread the indexes and corrects them.
@@ -198,13 +200,13 @@ func (s *Server) checkLog(command any, index, term int) {
 	if l.end != nil {
 		switch end := l.end.int(s.raft); {
 		case end == index:
-			l.isEnd++
+			l.endMatches++
 		case end < index:
-			l.isNoEnd++
+			l.endMismatches++
 		}
 	}
 	entries, length := l.slice(s.raft)
-	isThere := func(i int) bool {
+	matchesAt := func(i int) bool {
 		if i < 0 || i >= length {
 			return false
 		}
@@ -212,16 +214,16 @@ func (s *Server) checkLog(command any, index, term int) {
 		return entry != nil && l.entry.term.int(entry) == term &&
 			reflect.DeepEqual(l.entry.command.value(entry).Interface(), command)
 	}
-	if isThere(index - s.log.start) {
+	if matchesAt(index - s.log.start) {
 		return
 	}
 	for i := length - 1; i >= 0; i-- {
-		if isThere(i) {
-			if s.log.start+i > index && s.isIndexOfService(i, index) {
+		if matchesAt(i) {
+			if s.log.start+i > index && s.isServiceIndex(i, index) {
 				l.hidesEntries = true
 				return
 			}
-			if own := l.ownIndex(l.entry.at(entries, i)); l.entry.index != nil && own != index {
+			if own := l.storedIndex(l.entry.at(entries, i)); l.entry.index != nil && own != index {
 				if own == index-1 {
 					l.fromZero = 1
 				} else {
@@ -230,12 +232,12 @@ func (s *Server) checkLog(command any, index, term int) {
 				s.report()
 				return
 			}
-			l.errors++
-			snapshots := l.snapshots(s.raft)
+			l.corrections++
+			snapshots := l.snapshotCount(s.raft)
 			shift := index - (s.log.start + i)
 			l.shift[snapshots] += shift
 			if snapshots == 0 {
-				s.layout.countFrom(shift)
+				s.layout.adjustStartIndexes(shift)
 			}
 			newLine().number("shift", shift).number("snapshots", snapshots).write()
 			s.report()
@@ -245,14 +247,14 @@ func (s *Server) checkLog(command any, index, term int) {
 	// Some solutions append asynchronously, so there may be nothing to compare.
 }
 
-// isIndexOfService reports whether the service sees the entry at position place under the given,
+// isServiceIndex reports whether the service sees the entry at position place under the given,
 // lower index. Some solutions hide the leader's no-op entries, which are recognized by a command
 // type that differs from the test's.
-func (s *Server) isIndexOfService(place, index int) bool {
+func (s *Server) isServiceIndex(position, index int) bool {
 	l := s.layout.log
 	entries, _ := l.slice(s.raft)
 	if f := l.entry.serviceIndex; f != nil {
-		return f.int(l.entry.at(entries, place)) == index
+		return f.int(l.entry.at(entries, position)) == index
 	}
 	if l.hidesEntries || !l.hasDummy {
 		return l.hidesEntries // without a dummy, the first entry may be acting as one
@@ -264,37 +266,37 @@ func (s *Server) isIndexOfService(place, index int) bool {
 		return nil
 	}
 	hidden := 0
-	for i := 1; i < place; i++ {
-		hidden += toNumber(typeAt(i) != typeAt(place))
+	for i := 1; i < position; i++ {
+		hidden += boolToInt(typeAt(i) != typeAt(position))
 	}
-	return s.log.start+place-hidden == index
+	return s.log.start+position-hidden == index
 }
 
-// learnPlacesCount handles logs whose no-op entries repeat the index of the previous entry. If the
-// commit index exceeds the last index, it counts slice positions, and so do the messages.
-func (s *Server) learnPlacesCount() {
+// detectPositionalIndexes handles logs whose no-op entries repeat the index of the previous entry.
+// If the commit index exceeds the last index, it counts slice positions, and so do the messages.
+func (s *Server) detectPositionalIndexes() {
 	l := s.layout.log
-	places := s.log.length - toNumber(l.hasDummy)
-	if l.entry.index == nil || places <= s.log.last || l.snapshots(s.raft) == 1 {
+	positions := s.log.length - boolToInt(l.hasDummy)
+	if l.entry.index == nil || positions <= s.log.last || l.snapshotCount(s.raft) == 1 {
 		return
 	}
-	if commit := s.readCommit(); commit > s.log.last && commit <= places {
+	if commit := s.readCommit(); commit > s.log.last && commit <= positions {
 		l.entry.index, l.fromZero, l.hidesEntries, l.shift = nil, 0, true, [2]int{}
-		newLine().number("shift", places-s.log.last).number("snapshots", 0).write()
+		newLine().number("shift", positions-s.log.last).number("snapshots", 0).write()
 		s.log.read(l, s.raft)
 	}
 }
 
-// ownIndex returns the index stored in an entry, or 0.
-func (l *logLayout) ownIndex(entry unsafe.Pointer) int {
+// storedIndex returns the index stored in an entry, or 0.
+func (l *logLayout) storedIndex(entry unsafe.Pointer) int {
 	if l.entry.index == nil || entry == nil {
 		return 0
 	}
 	return l.entry.index.int(entry) + l.fromZero
 }
 
-// snapshots returns 1 if the log starts after a snapshot, and 0 otherwise.
-func (l *logLayout) snapshots(server unsafe.Pointer) int {
+// snapshotCount returns 1 if the log starts after a snapshot, and 0 otherwise.
+func (l *logLayout) snapshotCount(server unsafe.Pointer) int {
 	if l.base != nil && l.base.int(server) != l.baseStart {
 		return 1
 	}
@@ -352,11 +354,11 @@ func (v *logView) readMap(l *logLayout, server unsafe.Pointer) {
 	}
 }
 
-// begins returns the log index of slice element 0, and the number of leading elements that are not
-// entries.
-func (l *logLayout) begins(server unsafe.Pointer) (start, first int) {
+// startIndex returns the log index of slice element 0, and the number of leading elements that are
+// not entries.
+func (l *logLayout) startIndex(server unsafe.Pointer) (start, first int) {
 	entries, length := l.slice(server)
-	snapshots := l.snapshots(server)
+	snapshots := l.snapshotCount(server)
 	if length > 0 && snapshots == 0 && !l.hasDummy {
 		// Some solutions add the dummy along with the first entry. No real entry has term 0.
 		first := l.entry.at(entries, 0)
@@ -369,16 +371,16 @@ func (l *logLayout) begins(server unsafe.Pointer) (start, first int) {
 	snapshot := 0
 	if snapshots == 1 {
 		snapshot = l.base.int(server) - l.baseStart - l.baseAhead
-		if !l.keepsPlaces {
+		if !l.keepsLength {
 			start += snapshot + l.baseAhead
 		}
 	}
 	if length > 1 && snapshots == 0 && !l.hasDummy &&
-		l.ownIndex(l.entry.at(entries, 0)) == 0 && l.ownIndex(l.entry.at(entries, 1)) == 1 {
+		l.storedIndex(l.entry.at(entries, 0)) == 0 && l.storedIndex(l.entry.at(entries, 1)) == 1 {
 		l.fromZero = 1
 	}
 	if length > 0 {
-		if index := l.ownIndex(l.entry.at(entries, length-1)); index > 0 {
+		if index := l.storedIndex(l.entry.at(entries, length-1)); index > 0 {
 			start = index - (length - 1)
 		}
 	}
@@ -391,27 +393,27 @@ func (l *logLayout) begins(server unsafe.Pointer) (start, first int) {
 }
 
 func (v *logView) readSlice(l *logLayout, server unsafe.Pointer) {
-	start, first := l.begins(server)
+	start, first := l.startIndex(server)
 	entries, length := l.slice(server)
 	v.start, v.length, v.snapshot = start, length, start-1+first
 	v.last = v.snapshot
 	if l.keepsOldEntries() {
 		length = min(length, max(first, l.end.int(server)+1-start))
 	}
-	shift := l.shift[l.snapshots(server)]
+	shift := l.shift[l.snapshotCount(server)]
 	for i := first; i < length; i++ {
 		entry, index := l.entry.at(entries, i), start+i
 		if entry == nil {
 			continue
 		}
 		// A leader's no-op entry may not have an index of its own.
-		if own := l.ownIndex(entry); own > 0 {
+		if own := l.storedIndex(entry); own > 0 {
 			index = own + shift
 		}
 		if index > v.last || i == first {
 			v.add(index, l.entry.term.int(entry))
 			// Skip ahead to the last entry of this term.
-			i = max(i, l.entry.lastOfTerm(entries, i, length)-1)
+			i = max(i, l.entry.lastPositionInTerm(entries, i, length)-1)
 		}
 	}
 }

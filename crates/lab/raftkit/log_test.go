@@ -39,27 +39,27 @@ func TestReadsLogAfterSnapshot(t *testing.T) {
 	}
 	type nested = struct{ Term, Index int }
 	for name, states := range map[string][4]any{
-		"the first place is that of the snapshot": {plain(0, 0),
+		"dummy entry holds the snapshot": {plain(0, 0),
 			plain(0, 0, 1, 1, 1, 1, 1, 1, 2), plain(5, 1, 1, 2), plain(7, 2)},
-		"no place for the snapshot": {plain(0),
+		"no dummy entry": {plain(0),
 			plain(0, 1, 1, 1, 1, 1, 1, 2), plain(5, 1, 2), plain(7)},
-		"the first place goes away": {plain(0, 0),
+		"snapshot removes the dummy entry": {plain(0, 0),
 			plain(0, 0, 1, 1, 1, 1, 1, 1, 2), plain(5, 1, 2), plain(7)},
-		"the offset is that of the next entry": {plain(0, 0),
+		"offset is the index after the snapshot": {plain(0, 0),
 			plain(0, 0, 1, 1, 1, 1, 1, 1, 2), plain(6, 1, 2), plain(8)},
-		"the first place comes with the first entry": {plain(0),
+		"dummy is added with the first entry": {plain(0),
 			plain(0, 0, 1, 1, 1, 1, 1, 1, 2), plain(5, 1, 1, 2), plain(7, 2)},
-		"old entries stay": {plain(0, 0),
+		"compacted entries are kept": {plain(0, 0),
 			plain(0, 0, 1, 1, 1, 1, 1, 1, 2), plain(5, 0, 1, 1, 1, 1, 1, 1, 2),
 			plain(7, 0, 1, 1, 1, 1, 1, 1, 2)},
-		"old entries are emptied": {plain(0, 0),
+		"compacted entries are zeroed": {plain(0, 0),
 			plain(0, 0, 1, 1, 1, 1, 1, 1, 2), plain(6, 0, 0, 0, 0, 0, 1, 1, 2),
 			plain(8, 0, 0, 0, 0, 0, 0, 0, 2)},
 		"indexes in entries": {&nestedRaft{},
 			&nestedRaft{log: []nested{{1, 1}, {1, 2}, {1, 3}, {1, 4}, {1, 5}, {1, 6}, {2, 7}}},
 			&nestedRaft{log: []nested{{1, 6}, {2, 7}}, snapshot: struct{ Index, Term int }{5, 1}},
 			&nestedRaft{snapshot: struct{ Index, Term int }{7, 2}}},
-		"terms apart": {&splitRaft{logTerms: []int{0}},
+		"separate slice of terms": {&splitRaft{logTerms: []int{0}},
 			&splitRaft{logTerms: []int{0, 1, 1, 1, 1, 1, 1, 2}},
 			&splitRaft{logTerms: []int{1, 1, 2}, begin: 5},
 			&splitRaft{logTerms: []int{2}, begin: 7}},
@@ -68,7 +68,7 @@ func TestReadsLogAfterSnapshot(t *testing.T) {
 			delete(layouts, reflect.TypeOf(states[0]).Elem())
 			log := layoutOf(reflect.TypeOf(states[0]).Elem()).log
 			at := func(i int) unsafe.Pointer { return reflect.ValueOf(states[i]).UnsafePointer() }
-			log.begin(at(0))
+			log.initialize(at(0))
 			var view logView
 			for i, want := range []string{"0 []", "7 [[1 1] [7 2]]", "7 [[6 1] [7 2]]", "7 []"} {
 				if i > 1 {
@@ -76,7 +76,7 @@ func TestReadsLogAfterSnapshot(t *testing.T) {
 				}
 				view.read(log, at(i))
 				if got := fmt.Sprint(view.last, view.runs); got != want {
-					t.Errorf("state %d: %s, and not %s", i, got, want)
+					t.Errorf("state %d: got %s, want %s", i, got, want)
 				}
 			}
 		})
@@ -95,18 +95,18 @@ func TestNonIndexEntryFieldIsIgnored(t *testing.T) {
 		last int
 		want string
 	}{
-		"indexes":               {[4]int{1, 2, 3, 4}, 4, "4 [[1 1] [3 2]]"},
-		"from 0":                {[4]int{0, 1, 2, 3}, 4, "4 [[1 1] [3 2]]"},
-		"requests":              {[4]int{77, 12, 50, 9}, 4, "4 [[1 1] [3 2]]"},
-		"never set":             {[4]int{}, 4, "4 [[1 1] [3 2]]"},
-		"the leader's is empty": {[4]int{1, 1, 2, 3}, 3, "3 [[1 1] [2 2]]"},
+		"indexes":                {[4]int{1, 2, 3, 4}, 4, "4 [[1 1] [3 2]]"},
+		"zero-based":             {[4]int{0, 1, 2, 3}, 4, "4 [[1 1] [3 2]]"},
+		"requests":               {[4]int{77, 12, 50, 9}, 4, "4 [[1 1] [3 2]]"},
+		"never set":              {[4]int{}, 4, "4 [[1 1] [3 2]]"},
+		"no-op repeats an index": {[4]int{1, 1, 2, 3}, 3, "3 [[1 1] [2 2]]"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			clear(layouts)
 			clear(entryTypes)
 			raft := &numberedRaft{}
 			s := &Server{raft: unsafe.Pointer(raft), layout: layoutOf(reflect.TypeFor[numberedRaft]())}
-			s.layout.begin(s.raft)
+			s.layout.initialize(s.raft)
 			for i, id := range test.ids {
 				raft.log = append(raft.log, numbered{id, 1 + i/2, i})
 				s.report()
@@ -116,9 +116,9 @@ func TestNonIndexEntryFieldIsIgnored(t *testing.T) {
 			}
 			s.log.read(s.layout.log, s.raft)
 			if got := fmt.Sprint(s.log.last, s.log.runs); got != test.want {
-				t.Errorf("%s, and not %s", got, test.want)
+				t.Errorf("got %s, want %s", got, test.want)
 			}
-			if errors := s.layout.log.errors; errors > 1 {
+			if errors := s.layout.log.corrections; errors > 1 {
 				t.Errorf("corrected %d times", errors)
 			}
 		})
@@ -137,7 +137,7 @@ func TestFirstEntryMayHaveIndexZero(t *testing.T) {
 	}
 	raft := &zeroRaft{commitIndex: -1, lastApplied: -1}
 	s := &Server{raft: unsafe.Pointer(raft), layout: layoutOf(reflect.TypeFor[zeroRaft]())}
-	s.layout.begin(s.raft)
+	s.layout.initialize(s.raft)
 	for index := range 4 {
 		raft.log = append(raft.log, entry{index, 1, 10 * index})
 		s.report()
@@ -149,19 +149,19 @@ func TestFirstEntryMayHaveIndexZero(t *testing.T) {
 	s.report()
 	got := fmt.Sprint(s.log.last, s.log.runs, s.readCommit(), s.readApplied())
 	if want := "3 [[0 1]] 3 0"; got != want {
-		t.Errorf("%s, and not %s", got, want)
+		t.Errorf("got %s, want %s", got, want)
 	}
 }
 
 // Some solutions store the commit index relative to the start of the compacted log.
 func TestSnapshotRelativeIndexesAreCorrected(t *testing.T) {
-	type fallingRaft struct {
+	type relativeRaft struct {
 		log                                []testEntry
 		commitIndex, lastApplied, snapshot int
 	}
-	raft := &fallingRaft{log: make([]testEntry, 1)}
-	s := &Server{raft: unsafe.Pointer(raft), layout: layoutOf(reflect.TypeFor[fallingRaft]())}
-	s.layout.begin(s.raft)
+	raft := &relativeRaft{log: make([]testEntry, 1)}
+	s := &Server{raft: unsafe.Pointer(raft), layout: layoutOf(reflect.TypeFor[relativeRaft]())}
+	s.layout.initialize(s.raft)
 	raft.log, raft.commitIndex, raft.lastApplied = make([]testEntry, 9), 7, 6
 	s.report()
 	for _, snapshot := range []int{5, 6} {
@@ -184,7 +184,7 @@ func TestServiceIndexMayDifferFromLogIndex(t *testing.T) {
 	type hidingRaft struct{ log []entry }
 	raft := &hidingRaft{log: make([]entry, 1)}
 	s := &Server{raft: unsafe.Pointer(raft), layout: layoutOf(reflect.TypeFor[hidingRaft]())}
-	s.layout.begin(s.raft)
+	s.layout.initialize(s.raft)
 	for term := 1; term <= 2; term++ {
 		raft.log = append(raft.log, entry{nil, term - 1, 2*term - 1, term})
 		raft.log = append(raft.log, entry{10 * term, term, 2 * term, term})
@@ -192,6 +192,6 @@ func TestServiceIndexMayDifferFromLogIndex(t *testing.T) {
 		s.checkLog(10*term, term, term)
 	}
 	if got, want := fmt.Sprint(s.log.last, s.log.runs), "4 [[1 1] [3 2]]"; got != want {
-		t.Errorf("%s, and not %s", got, want)
+		t.Errorf("got %s, want %s", got, want)
 	}
 }

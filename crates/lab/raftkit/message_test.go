@@ -7,7 +7,7 @@ func TestHeartbeatFloodIsTracedAndThrottled(t *testing.T) {
 	defer delete(replicas, 900)
 	bursts := 0
 	for range burstSize + 3 {
-		bursts += toNumber(leaves(Message{Kind: heartbeatKind, From: 900}, nil).endsBurst)
+		bursts += boolToInt(recordSend(Message{Kind: heartbeatKind, From: 900}, nil).endsBurst)
 	}
 	if bursts != 1 || len(hostLines) != 2 {
 		t.Errorf("%d bursts, %d lines", bursts, len(hostLines))

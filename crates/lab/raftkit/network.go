@@ -22,11 +22,11 @@ var (
 	calls    = map[int]*request{}
 	lastCall int
 
-	forVote = regexp.MustCompile("(?i)vote|election")
+	voteMethodName = regexp.MustCompile("(?i)vote|election")
 )
 
-// EndMade is called for each new endpoint.
-func EndMade(network, end, name any) {
+// EndpointCreated is called for each new endpoint.
+func EndpointCreated(network, end, name any) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	if links[name] == nil {
@@ -35,8 +35,8 @@ func EndMade(network, end, name any) {
 	links[end] = links[name]
 }
 
-// EndConnected is called when an endpoint is connected to a server.
-func EndConnected(name, server any) {
+// EndpointConnected is called when an endpoint is connected to a server.
+func EndpointConnected(name, server any) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	if l := links[name]; l != nil {
@@ -49,16 +49,16 @@ func LinkEnabled(name any, isUp bool) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	l := links[name]
-	if l == nil || l.owner == nil || l.isUp == isUp || l.owner.isKilled || hand != nil {
+	if l == nil || l.owner == nil || l.isUp == isUp || l.owner.isKilled || session != nil {
 		return
 	}
 	l.isUp = isUp
-	showLink(l.from, l.to, isUp)
+	traceLink(l.from, l.to, isUp)
 }
 
-func showLink(from, to int, isUp bool) {
+func traceLink(from, to int, isUp bool) {
 	line := newLine().key("link")
-	line = append(pair(line, from, to), ',')
+	line = append(appendPair(line, from, to), ',')
 	line.boolean("up", isUp).testLine().write()
 }
 
@@ -69,26 +69,26 @@ func NetworkSet(setting string, isOn bool) {
 	newLine().text("net", setting).boolean("on", isOn).testLine().write()
 }
 
-// RequestLeaves is called before a request is encoded. On a busy machine, the sender's log may have
+// BeforeRequest is called before a request is encoded. On a busy machine, the sender's log may have
 // changed by then.
-func RequestLeaves(end, args any) {
-	sender := senderAt(end)
+func BeforeRequest(end, args any) {
+	sender := endpointOwner(end)
 	if sender == nil {
-		waitForTurn()
+		throttleClient()
 		return
 	}
-	Shuffle()
-	if late <= 0 {
+	MaybeYield()
+	if maxExtraDelay <= 0 {
 		return
 	}
-	delaySome(late / 8)
+	maybeSleep(maxExtraDelay / 8)
 	if !sender.isKilled {
-		sender.leaveLate(args)
+		sender.delayRequest(args)
 	}
 }
 
-// senderAt returns the server that owns an endpoint, or nil for a client.
-func senderAt(end any) *Server {
+// endpointOwner returns the server that owns an endpoint, or nil for a client.
+func endpointOwner(end any) *Server {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	if l := links[end]; l != nil {
@@ -97,9 +97,9 @@ func senderAt(end any) *Server {
 	return nil
 }
 
-// CallBegins is called when a request is sent. It returns the request's ID, or 0 if the sender is
+// CallStarted is called when a request is sent. It returns the request's ID, or 0 if the sender is
 // not a running server.
-func CallBegins(end any, method string, args any) int {
+func CallStarted(end any, method string, args any) int {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	l := links[end]
@@ -107,59 +107,59 @@ func CallBegins(end any, method string, args any) int {
 		return 0
 	}
 	l.owner.reportUnlocked()
-	forgetOutdated()
+	clearOutdated()
 	lastCall++
 	method = method[strings.LastIndexByte(method, '.')+1:]
 	now := &l.owner.reported.numbers
 	r := &request{sender: l.owner, to: l.to, term: now[termPart], vote: now[votePart]}
-	r.isForVote = forVote.MatchString(method)
-	calls[lastCall], handlers[method] = r, r.isForVote
+	r.isVoteRequest = voteMethodName.MatchString(method)
+	calls[lastCall], handlers[method] = r, r.isVoteRequest
 	line := newLine().number("rpc", lastCall).number("from", l.from).number("to", l.to)
-	l.owner.sendingLines(line.text("call", method).value("args", args)).write()
+	l.owner.appendSendLocation(line.text("call", method).value("args", args)).write()
 	return lastCall
 }
 
-// RequestArrives is called when a request reaches its server. It returns false if the user has
+// DeliverRequest is called when a request reaches its server. It returns false if the user has
 // dropped the request or cut the link.
-func RequestArrives(call int) bool {
+func DeliverRequest(call int) bool {
 	if call == 0 {
 		return true
 	}
-	travel(call)
-	if !hand.arrives(call, false) {
+	simulateLatency(call)
+	if !session.awaitDelivery(call, false) {
 		return false
 	}
 	kitLock.Lock()
 	defer kitLock.Unlock()
-	callIs(call, "there")
-	if r := calls[call]; r != nil && r.isForVote {
-		openVotes[call] = true
+	traceCallStatus(call, "there")
+	if r := calls[call]; r != nil && r.isVoteRequest {
+		pendingVoteRequests[call] = true
 	}
 	return true
 }
 
-// ReplyLeaves is called when a server has replied. It returns false if the user has dropped the
+// DeliverReply is called when a server has replied. It returns false if the user has dropped the
 // reply or cut the link. The network may still lose the reply.
-func ReplyLeaves(call int) bool {
+func DeliverReply(call int) bool {
 	if call == 0 {
 		return true
 	}
 	kitLock.Lock()
-	delete(openVotes, call)
-	callIs(call, "answered")
+	delete(pendingVoteRequests, call)
+	traceCallStatus(call, "answered")
 	kitLock.Unlock()
-	travel(call)
-	return hand.arrives(call, true)
+	simulateLatency(call)
+	return session.awaitDelivery(call, true)
 }
 
-func callIs(call int, where string) {
+func traceCallStatus(call int, status string) {
 	if r := calls[call]; r != nil && !r.sender.isKilled {
-		newLine().number("rpc", call).text("is", where).write()
+		newLine().number("rpc", call).text("is", status).write()
 	}
 }
 
-// CallEnds is called when the sender receives the reply or the call fails.
-func CallEnds(call int, hasReply bool, reply any) {
+// CallFinished is called when the sender receives the reply or the call fails.
+func CallFinished(call int, hasReply bool, reply any) {
 	kitLock.Lock()
 	r := calls[call]
 	kitLock.Unlock()
@@ -168,7 +168,7 @@ func CallEnds(call int, hasReply bool, reply any) {
 	}
 	if hasReply {
 		// The network has already dropped replies on links that were cut in the meantime.
-		r.returnLate(reply)
+		r.delayReply(reply)
 	}
 	kitLock.Lock()
 	defer kitLock.Unlock()
@@ -177,7 +177,7 @@ func CallEnds(call int, hasReply bool, reply any) {
 	case r.sender.isKilled:
 	case hasReply:
 		newLine().number("rpc", call).text("is", "back").value("reply", reply).write()
-		r.handlesOutdated()
+		r.trackIfOutdated()
 	default:
 		newLine().number("rpc", call).text("is", "lost").write()
 	}

@@ -2,51 +2,51 @@ package raftkit
 
 import "reflect"
 
-// outdated holds the requests whose replies arrived after the sender was reelected in a later term,
-// keyed by the goroutine that handles the reply. The sender must ignore such a reply.
-var outdated = map[uint64]*request{}
+// outdatedRequests holds the requests whose replies arrived after the sender was reelected in a
+// later term, keyed by the goroutine that handles the reply. The sender must ignore such a reply.
+var outdatedRequests = map[uint64]*request{}
 
-// handlesOutdated records the current goroutine if it is handling a stale reply.
-func (r *request) handlesOutdated() {
+// trackIfOutdated records the current goroutine if it is handling a stale reply.
+func (r *request) trackIfOutdated() {
 	l := r.sender.layout
-	if goroutine != nil && !r.isForVote && l != nil && l.match != nil && r.isOutdated() {
-		r.match = r.sender.matchOf(r.to)
-		outdated[goroutine()] = r
+	if goroutineID != nil && !r.isVoteRequest && l != nil && l.match != nil && r.isOutdated() {
+		r.match = r.sender.matchIndex(r.to)
+		outdatedRequests[goroutineID()] = r
 	}
 }
 
-// forgetOutdated is called when a goroutine sends its next request.
-func forgetOutdated() {
-	if len(outdated) > 0 {
-		delete(outdated, goroutine())
+// clearOutdated is called when a goroutine sends its next request.
+func clearOutdated() {
+	if len(outdatedRequests) > 0 {
+		delete(outdatedRequests, goroutineID())
 	}
 }
 
 // MatchSet is called after a leader updates a follower's match index.
 func MatchSet() {
-	if len(outdated) == 0 || isAsking {
+	if len(outdatedRequests) == 0 || isInspecting {
 		return
 	}
 	kitLock.Lock()
 	defer kitLock.Unlock()
-	own := outdated[goroutine()]
-	for id, r := range outdated {
+	own := outdatedRequests[goroutineID()]
+	for id, r := range outdatedRequests {
 		old, s := r.match, r.sender
 		if s.isKilled {
-			delete(outdated, id)
+			delete(outdatedRequests, id)
 			continue
 		}
-		r.match = s.matchOf(r.to)
+		r.match = s.matchIndex(r.to)
 		if r == own && r.match != old && r.isOutdated() {
 			line := newLine().number("counted", r.to).number("of", r.term).number("by", s.id)
-			line = line.number("life", s.life).number("term", s.reported.numbers[termPart])
-			s.codeLine(line.number("match", r.match)).write()
+			line = line.number("life", s.incarnation).number("term", s.reported.numbers[termPart])
+			s.appendLocation(line.number("match", r.match)).write()
 		}
 	}
 }
 
-// matchOf returns the leader's match index for a follower, or -1 if there is none.
-func (s *Server) matchOf(follower int) int {
+// matchIndex returns the leader's match index for a follower, or -1 if there is none.
+func (s *Server) matchIndex(follower int) int {
 	match := s.layout.match.value(s.raft)
 	if !match.IsValid() || follower >= match.Len() {
 		return -1
@@ -54,8 +54,8 @@ func (s *Server) matchOf(follower int) int {
 	return toInt(match.Index(follower))
 }
 
-// matchField finds the slice of match indexes.
-func matchField(all []*field) *field {
+// findMatchField finds the slice of match indexes.
+func findMatchField(all []*field) *field {
 	for _, f := range all {
 		if f.kind == reflect.Slice && isInteger(f.goType.Elem().Kind()) && matchName.matches(f.name) {
 			return f

@@ -11,19 +11,19 @@ import (
 // to the student's struct. The functions are set on entry to the first hooked function. They can
 // look up entries the way the course's tests do, because some solutions store them elsewhere.
 type Peer struct {
-	Read    func() PeerNumbers
-	First   func() uint64 // calls the student's storage, which may block or read from disk
-	Commit  func() uint64 // runs no student code
-	TermOf  func(index uint64) (uint64, error)
-	Members func() []uint64 // the peer IDs in its configuration
-	Sends   func(nth int) Message
+	Read          func() PeerState
+	First         func() uint64 // calls the student's storage, which may block or read from disk
+	Commit        func() uint64 // runs no student code
+	TermOf        func(index uint64) (uint64, error)
+	Members       func() []uint64 // the peer IDs in its configuration
+	QueuedMessage func(nth int) Message
 
-	replica *replica
-	life    int
-	depth   int // the nesting depth of hooked functions
-	told    PeerNumbers
-	line    line // the last state traced, without the source location
-	handled handledMessage
+	replica     *replica
+	incarnation int
+	depth       int // the nesting depth of hooked functions
+	traced      PeerState
+	line        line // the last state traced, without the source location
+	handled     handledMessage
 	// awaitsSnapshot is true until a received snapshot is persisted. Until then, the log may
 	// contain stale entries.
 	awaitsSnapshot bool
@@ -31,10 +31,10 @@ type Peer struct {
 	changed        peerChanges
 }
 
-// PeerNumbers holds the peer state that the course's own tests rely on.
-type PeerNumbers struct {
+// PeerState holds the peer state that the course's own tests rely on.
+type PeerState struct {
 	ID, Term, Vote, Commit, Applied uint64
-	Leads                           bool
+	IsLeader                        bool
 	// First is the first index in storage, and Last is the last index of the log.
 	First, Last uint64
 	LastTerm    uint64
@@ -45,7 +45,7 @@ type PeerNumbers struct {
 // Enter is called on entry to each function that can change a peer.
 func (p *Peer) Enter() {
 	if p.depth++; p.depth == 1 {
-		entered = append(entered, p)
+		activePeers = append(activePeers, p)
 	}
 }
 
@@ -55,9 +55,9 @@ func (p *Peer) Leave() {
 	if p.depth--; p.depth > 0 {
 		return
 	}
-	for i, other := range entered {
+	for i, other := range activePeers {
 		if other == p {
-			entered = append(entered[:i], entered[i+1:]...)
+			activePeers = append(activePeers[:i], activePeers[i+1:]...)
 			break
 		}
 	}
@@ -69,46 +69,46 @@ func (p *Peer) Leave() {
 	now.LastTerm, _ = p.TermOf(now.Last)
 	messages := now.Messages
 	now.Messages, now.Changes = 0, p.changes
-	if now != p.told && now.Commit <= now.Last {
-		p.tell(now)
+	if now != p.traced && now.Commit <= now.Last {
+		p.traceState(now)
 	}
-	p.answer(messages)
+	p.matchResponse(messages)
 	p.changed = peerChanges{}
 }
 
-// ChangesMembers is called when a membership change is applied.
-func (p *Peer) ChangesMembers() { p.changes++ }
+// OnConfChange is called when a membership change is applied.
+func (p *Peer) OnConfChange() { p.changes++ }
 
-// Ticks is called on each tick of a peer.
-func (p *Peer) Ticks() {
-	if p.replica != nil && p.life == p.replica.life {
+// OnTick is called on each tick of a peer.
+func (p *Peer) OnTick() {
+	if p.replica != nil && p.incarnation == p.replica.incarnation {
 		p.replica.sent = 0
-		p.replica.works()
+		p.replica.recordProgress()
 	}
 }
 
-// Advances is called after a Ready has been persisted and its messages sent.
-func (p *Peer) Advances() {
+// OnAdvance is called after a Ready has been persisted and its messages sent.
+func (p *Peer) OnAdvance() {
 	if p.awaitsSnapshot && p.replica != nil {
-		p.replica.tellShortLog()
+		p.replica.traceShortLog()
 	}
 	p.awaitsSnapshot = false
 }
 
-func (p *Peer) tell(now PeerNumbers) {
-	p.told = now
+func (p *Peer) traceState(now PeerState) {
+	p.traced = now
 	if p.replica == nil {
 		if p.replica = replicas[now.ID]; p.replica == nil {
 			return
 		}
-		p.life, p.replica.peer = p.replica.life, p
+		p.incarnation, p.replica.peer = p.replica.incarnation, p
 	}
-	l := make(line, 0, 256).number("term", int(now.Term)).number("vote", numberOf(now.Vote))
-	l = l.boolean("leads", now.Leads).number("commit", int(now.Commit))
+	l := make(line, 0, 256).number("term", int(now.Term)).number("vote", replicaNumber(now.Vote))
+	l = l.boolean("leads", now.IsLeader).number("commit", int(now.Commit))
 	l = l.number("applied", int(now.Applied))
 	if !p.awaitsSnapshot {
 		l = l.number("last", int(now.Last))
-		l = append(pairs(l.key("log"), p.terms(now)), ',')
+		l = append(appendPairs(l.key("log"), p.terms(now)), ',')
 	}
 	l = l.members(p.Members())
 	if string(l) == string(p.line) {
@@ -117,31 +117,32 @@ func (p *Peer) tell(now PeerNumbers) {
 	p.line = append(p.line[:0], l...)
 	kitLock.Lock()
 	defer kitLock.Unlock()
-	p.tellHeartbeat()
-	full := p.replica.begin("id").number("life", p.life)
+	p.traceHeartbeat()
+	full := p.replica.startLine("id").number("life", p.incarnation)
 	full = append(full, l...)
 	// Skip Leave and the hook to reach the student's function.
-	if pcs := stackAbove(3).pcs; len(pcs) > 0 {
-		code := callerOf(pcs[0])
-		peerHome = code.home
+	if pcs := captureStack(3).pcs; len(pcs) > 0 {
+		code := resolveCaller(pcs[0])
+		peerPackagePrefix = code.pkgPrefix
 		full = full.text("at", code.line).text("in", code.function)
 	}
-	full.causes(peerHome, &p.changed.by).write()
+	full.causes(peerPackagePrefix, &p.changed.causes).write()
 }
 
-// A caller is a source line that changed a peer. home is its package path, followed by a dot.
-type caller struct{ line, function, home string }
+// A caller is a source line that changed a peer. pkgPrefix is its package path and a dot.
+type caller struct{ line, function, pkgPrefix string }
 
-// knownCallers caches the result of callerOf by program counter.
+// knownCallers caches the result of resolveCaller by program counter.
 var knownCallers = map[uintptr]caller{}
 
-func callerOf(pc uintptr) caller {
+func resolveCaller(pc uintptr) caller {
 	code, isKnown := knownCallers[pc]
 	if !isKnown {
 		frame, _ := runtime.CallersFrames([]uintptr{pc}).Next()
-		name := afterSlash(frame.Function)
-		home := strings.TrimSuffix(frame.Function, name) + name[:strings.IndexByte(name, '.')+1]
-		code = caller{place(frame), functionName(name), home}
+		name := stripDirs(frame.Function)
+		pkgPrefix := strings.TrimSuffix(frame.Function,
+			name) + name[:strings.IndexByte(name, '.')+1]
+		code = caller{formatLocation(frame), functionName(name), pkgPrefix}
 		knownCallers[pc] = code
 	}
 	return code
@@ -149,9 +150,9 @@ func callerOf(pc uintptr) caller {
 
 // members appends the replica numbers of the given peers. An unknown peer is written as 0.
 func (l line) members(ids []uint64) line {
-	all := make([]int, 0, storesMax)
+	all := make([]int, 0, maxStores)
 	for _, id := range ids {
-		all = append(all, max(0, numberOf(id)))
+		all = append(all, max(0, replicaNumber(id)))
 	}
 	slices.Sort(all)
 	return l.numbers("peers", all)
@@ -160,7 +161,7 @@ func (l line) members(ids []uint64) line {
 // terms returns the first index of each term, paired with the term. If there is a snapshot, its
 // last index comes first, with term 0 so that it is not compared. Terms never decrease, so a binary
 // search finds the boundaries.
-func (p *Peer) terms(now PeerNumbers) (all [][2]int) {
+func (p *Peer) terms(now PeerState) (all [][2]int) {
 	at := now.First
 	if at == 0 {
 		at = now.Last

@@ -6,8 +6,9 @@ import (
 	"time"
 )
 
-// writesMax is the maximum number of writes that a store completes before its power fails.
-const writesMax = 6
+// maxWritesBeforeFailure is the maximum number of writes that a store completes before its power
+// fails.
+const maxWritesBeforeFailure = 6
 
 // writesLeft holds the number of remaining writes for each store whose power is failing.
 var writesLeft = map[int]int{}
@@ -15,10 +16,10 @@ var writesLeft = map[int]int{}
 // isDown is the set of stores that clients must not contact. TinyKV's tester would abort.
 var isDown = map[int]bool{}
 
-// PowerFails cuts the power of a store between two writes, or after 100 ms if the store is idle.
-func PowerFails(store uint64) {
+// CutPower cuts the power of a store between two writes, or after 100 ms if the store is idle.
+func CutPower(store uint64) {
 	isDown[int(store)] = true
-	writesLeft[int(store)] = 1 + randomBelow(writesMax)
+	writesLeft[int(store)] = 1 + randomBelow(maxWritesBeforeFailure)
 	for range 100 {
 		if writesLeft[int(store)] == 0 {
 			return
@@ -28,11 +29,11 @@ func PowerFails(store uint64) {
 	writesLeft[int(store)] = 0
 }
 
-// PowerReturns is called before a store restarts.
-func PowerReturns(store uint64) { delete(writesLeft, int(store)) }
+// RestorePower is called before a store restarts.
+func RestorePower(store uint64) { delete(writesLeft, int(store)) }
 
-// StoreAnswers is called after a store has restarted.
-func StoreAnswers(store uint64) { delete(isDown, int(store)) }
+// MarkStoreUp is called after a store has restarted.
+func MarkStoreUp(store uint64) { delete(isDown, int(store)) }
 
 // IsDown reports whether a store is down. If it is, the call first sleeps briefly.
 func IsDown(store uint64) bool {
@@ -42,8 +43,8 @@ func IsDown(store uint64) bool {
 	return isDown[int(store)]
 }
 
-// NeedsPower is called before each write. It exits the goroutine if the store has lost power.
-func NeedsPower(database any) {
+// ExitIfPoweredOff is called before each write. It exits the goroutine if the store has lost power.
+func ExitIfPoweredOff(database any) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	store, isKnown := stores[database]
@@ -61,7 +62,7 @@ func NeedsPower(database any) {
 // recover from a partially applied snapshot. Its worker also waits for another goroutine to write
 // the data, so the store could never stop if that goroutine exited.
 func awaitsSnapshot(store int) bool {
-	return slices.ContainsFunc(made, func(r *replica) bool {
+	return slices.ContainsFunc(allReplicas, func(r *replica) bool {
 		return r.store == store && r.peer != nil && r.peer.awaitsSnapshot
 	})
 }

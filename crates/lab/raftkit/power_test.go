@@ -4,29 +4,29 @@ import "testing"
 
 func TestPowerFailureWaitsForSnapshot(t *testing.T) {
 	disk := new(int)
-	DisksOf(5, disk, new(string))
-	PeerMade(50, 5, 51, 1, regionOf(50, "", "", 1))
+	RegisterDatabases(5, disk, new(string))
+	PeerCreated(50, 5, 51, 1, encodeRegion(50, "", "", 1))
 	peer := &Peer{awaitsSnapshot: true}
 	replicas[51].peer = peer
 	writesLeft[5] = 1
-	defer PowerReturns(5)
-	writes := func() (count int) {
-		ended := make(chan bool)
+	defer RestorePower(5)
+	countWrites := func() (count int) {
+		done := make(chan bool)
 		go func() {
-			defer close(ended)
+			defer close(done)
 			for count < 3 {
-				NeedsPower(disk)
+				ExitIfPoweredOff(disk)
 				count++
 			}
 		}()
-		<-ended
+		<-done
 		return count
 	}
-	if count := writes(); count != 3 {
-		t.Errorf("%d writes of a snapshot", count)
+	if count := countWrites(); count != 3 {
+		t.Errorf("got %d writes while applying a snapshot, want 3", count)
 	}
 	peer.awaitsSnapshot = false
-	if count := writes(); count != 1 || hasPower(51) {
-		t.Errorf("%d writes, and the store has power: %t", count, hasPower(51))
+	if count := countWrites(); count != 1 || hasPower(51) {
+		t.Errorf("got %d writes and hasPower = %t, want 1 and false", count, hasPower(51))
 	}
 }

@@ -1,18 +1,18 @@
 package raftkit
 
-// storesMax is the number of stores that the trace can distinguish. The page recovers the store as
-// replica.number modulo storesMax.
-const storesMax = 16
+// maxStores is the number of stores that the trace can distinguish. The page recovers the store as
+// replica.number modulo maxStores.
+const maxStores = 16
 
 // A replica is a peer's identity in the trace. A restarted store creates new Raft instances for the
 // same replicas.
 type replica struct {
 	region, store int
-	// number is the store ID, plus storesMax for each earlier peer of the region on this store. A
+	// number is the store ID, plus maxStores for each earlier peer of the region on this store. A
 	// new peer has a different ID and inherits none of its predecessor's votes or entries.
-	number  int
-	life    int
-	isAlive bool
+	number      int
+	incarnation int
+	isAlive     bool
 	// isRemoved is true once the peer has been removed from its region.
 	isRemoved bool
 	peer      *Peer // its latest Raft instance, once that has reported a state
@@ -23,17 +23,17 @@ type replica struct {
 var (
 	// replicas indexes the replicas by peer ID.
 	replicas = map[uint64]*replica{}
-	// made lists all replicas in order of creation.
-	made []*replica
-	// newest holds the most recently started replica for each store and region.
-	newest = map[[2]int]*replica{}
+	// allReplicas lists all replicas in order of creation.
+	allReplicas []*replica
+	// latestReplicas holds the most recently started replica for each store and region.
+	latestReplicas = map[[2]int]*replica{}
 )
 
 // hasStarted is the set of stores that have created a peer.
 var hasStarted = map[int]bool{}
 
-// PeerKnown is called for each peer listed in a region, before the peer is created.
-func PeerKnown(region, store, peer uint64) {
+// RegisterPeer is called for each peer listed in a region, before the peer is created.
+func RegisterPeer(region, store, peer uint64) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	if replicas[peer] == nil {
@@ -43,18 +43,18 @@ func PeerKnown(region, store, peer uint64) {
 
 func addReplica(region, store, peer uint64) {
 	r := &replica{region: int(region), store: int(store), number: int(store)}
-	for _, other := range made {
+	for _, other := range allReplicas {
 		if other.region == r.region && other.store == r.store {
-			r.number += storesMax
+			r.number += maxStores
 		}
 	}
 	replicas[peer] = r
-	made = append(made, r)
+	allReplicas = append(allReplicas, r)
 }
 
-// PeerMade is called when a store creates a peer. saved is the encoded region. members is 0 for an
-// uninitialized peer.
-func PeerMade(region, store, peer uint64, members int, saved []byte) {
+// PeerCreated is called when a store creates a peer. saved is the encoded region. members is 0 for
+// an uninitialized peer.
+func PeerCreated(region, store, peer uint64, members int, saved []byte) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	if r := replicas[peer]; r == nil || r.isRemoved {
@@ -70,18 +70,18 @@ func PeerMade(region, store, peer uint64, members int, saved []byte) {
 		addReplica(region, store, peer)
 	}
 	r := replicas[peer]
-	lives++
-	r.life, r.isAlive = lives, true
-	place := [2]int{r.store, r.region}
-	r.peer, newest[place] = nil, r
-	r.begin("start").number("life", r.life).number("of", members).testLine().write()
+	lastIncarnation++
+	r.incarnation, r.isAlive = lastIncarnation, true
+	key := [2]int{r.store, r.region}
+	r.peer, latestReplicas[key] = nil, r
+	r.startLine("start").number("life", r.incarnation).number("of", members).testLine().write()
 	if members > 0 && !hasStarted[r.store] {
 		// The region predates the store's first start. Later ones are traced when persisted.
 		r.saveRegion(saved, 0)
-	} else if region, ok := regionsWithoutPeer[place]; ok {
+	} else if region, ok := regionsWithoutPeer[key]; ok {
 		r.saveRegion(region, 0)
 	}
-	delete(regionsWithoutPeer, place)
+	delete(regionsWithoutPeer, key)
 	hasStarted[r.store] = true
 }
 
@@ -90,31 +90,31 @@ func StoreStopped(store uint64) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	delete(workers, int(store))
-	for _, r := range made {
+	for _, r := range allReplicas {
 		if r.store == int(store) && r.isAlive {
 			r.isAlive = false
-			r.tellDisk()
-			r.begin("kill").number("life", r.life).testLine().write()
+			r.tracePersistedState()
+			r.startLine("kill").number("life", r.incarnation).testLine().write()
 		}
 	}
-	tellStore(int(store), false)
+	traceStoreStatus(int(store), false)
 }
 
-// tellDisk traces the persisted state that a peer will find after a restart.
-func (r *replica) tellDisk() {
+// tracePersistedState traces the persisted state that a peer will find after a restart.
+func (r *replica) tracePersistedState() {
 	if disk := &r.disk; disk.hasRaft {
-		l := r.begin("saved").number("life", r.life).number("term", int(disk.term))
-		l.number("vote", numberOf(disk.vote)).number("last", int(disk.last)).write()
+		l := r.startLine("saved").number("life", r.incarnation).number("term", int(disk.term))
+		l.number("vote", replicaNumber(disk.vote)).number("last", int(disk.last)).write()
 	}
 }
 
-// begin starts a trace line about a replica.
-func (r *replica) begin(what string) line {
+// startLine starts a trace line about a replica.
+func (r *replica) startLine(what string) line {
 	return newLine().number("group", r.region).number(what, r.number)
 }
 
-// numberOf returns the replica number of a peer, or -1 if the peer is unknown.
-func numberOf(peer uint64) int {
+// replicaNumber returns the replica number of a peer, or -1 if the peer is unknown.
+func replicaNumber(peer uint64) int {
 	if r := replicas[peer]; r != nil {
 		return r.number
 	}

@@ -8,9 +8,9 @@ import (
 func TestPeerIDOnTwoStoresIsTraced(t *testing.T) {
 	for _, store := range []uint64{13, 13, 14} {
 		hostLines = nil
-		PeerMade(90, store, 901, 0, nil)
-		isTold := strings.Contains(hostLines[0], `"shared":901`)
-		if isTold != (store == 14) || numberOf(901) != int(store) {
+		PeerCreated(90, store, 901, 0, nil)
+		isTraced := strings.Contains(hostLines[0], `"shared":901`)
+		if isTraced != (store == 14) || replicaNumber(901) != int(store) {
 			t.Errorf("store %d: %v", store, hostLines)
 		}
 	}
@@ -18,9 +18,9 @@ func TestPeerIDOnTwoStoresIsTraced(t *testing.T) {
 
 func TestSplitWithDuplicateIDsIsStillChecked(t *testing.T) {
 	hostLines = nil
-	PeerMade(91, 13, 911, 2, nil)
-	PeerMade(91, 14, 911, 2, nil)
-	if told := strings.Join(hostLines, ""); strings.Contains(told, "shared") {
-		t.Error(told)
+	PeerCreated(91, 13, 911, 2, nil)
+	PeerCreated(91, 14, 911, 2, nil)
+	if traced := strings.Join(hostLines, ""); strings.Contains(traced, "shared") {
+		t.Error(traced)
 	}
 }

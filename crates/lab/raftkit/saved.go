@@ -7,13 +7,13 @@ func Saved(persister any, parts ...[]byte) {
 	for _, part := range parts {
 		size += len(part)
 	}
-	if ask > 0 {
-		size *= saveTime
+	if requestInterval > 0 {
+		size *= saveSlowdown
 	}
 	hostSave(int32(size))
 	kitLock.Lock()
 	defer kitLock.Unlock()
-	if s := savers[addressOf(persister)]; s != nil {
+	if s := serversByPersister[addressOf(persister)]; s != nil {
 		s.reportSaved()
 	}
 }
@@ -27,9 +27,9 @@ func (s *Server) reportSaved() {
 	}
 	term, _, _ := s.readRole()
 	s.checkVoteTerm(term)
-	line := newLine().number("saved", s.id).number("life", s.life).number("term", term)
+	line := newLine().number("saved", s.id).number("life", s.incarnation).number("term", term)
 	if l.vote != nil || l.votes != nil {
-		line = line.number("vote", l.voteIn(term, s.raft))
+		line = line.number("vote", l.voteInTerm(term, s.raft))
 	}
 	if l.log.isKnown() {
 		s.learnSnapshot()

@@ -10,64 +10,65 @@ import (
 
 // A writtenKey is a key that clients have written in the column family that the tests scan.
 type writtenKey struct {
-	key, value string // value is empty for a deleted key
-	open       int    // the number of pending writes
-	isCertain  bool   // false if the latest writes overlapped
-	answered   int    // answeredWrites when the latest write completed
+	key, value  string // value is empty for a deleted key
+	pending     int    // the number of pending writes
+	isCertain   bool   // false if the latest writes overlapped
+	completedAt int    // completedWrites when the latest write completed
 }
 
 var (
 	// writtenKeys is sorted by key.
-	writtenKeys    []*writtenKey
-	answeredWrites int
+	writtenKeys     []*writtenKey
+	completedWrites int
 )
 
-func placeOfKey(key string) (at int, isThere bool) {
-	return slices.BinarySearchFunc(writtenKeys, key, func(one *writtenKey, key string) int {
-		return strings.Compare(one.key, key)
+func searchKey(key string) (at int, found bool) {
+	return slices.BinarySearchFunc(writtenKeys, key, func(w *writtenKey, key string) int {
+		return strings.Compare(w.key, key)
 	})
 }
 
-func writeBegins(key, value string) *writtenKey {
-	at, isThere := placeOfKey(key)
-	if !isThere {
+func beginWrite(key, value string) *writtenKey {
+	at, found := searchKey(key)
+	if !found {
 		writtenKeys = slices.Insert(writtenKeys, at, &writtenKey{key: key})
 	}
 	w := writtenKeys[at]
-	w.value, w.isCertain = value, w.open == 0
-	w.open++
+	w.value, w.isCertain = value, w.pending == 0
+	w.pending++
 	return w
 }
 
-func (w *writtenKey) writeEnds() {
-	answeredWrites++
-	w.open, w.answered = w.open-1, answeredWrites
+func (w *writtenKey) endWrite() {
+	completedWrites++
+	w.pending, w.completedAt = w.pending-1, completedWrites
 }
 
-// ScanBegins is called before a client scans. The returned function must be called with the result.
-func ScanBegins(start, end []byte) (ends func(values [][]byte)) {
+// ScanStarted is called before a client scans. The returned function must be called with the
+// result.
+func ScanStarted(start, end []byte) (finish func(values [][]byte)) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
-	from, to, before := string(start), string(end), answeredWrites
+	from, to, before := string(start), string(end), completedWrites
 	return func(values [][]byte) {
-		if key, isMissing := missingKey(from, to, before, values); isMissing {
-			StoreAnswered(StoreAsked("Scan", scannedFamily, []byte(key)))
+		if key, isMissing := findMissingKey(from, to, before, values); isMissing {
+			StoreRequestFinished(StoreRequestStarted("Scan", scannedFamily, []byte(key)))
 		}
 	}
 }
 
-// missingKey finds a key in the range whose value is missing from a scan's result. It ignores keys
-// that have been written since the scan started.
-func missingKey(from, to string, before int, values [][]byte) (key string, isMissing bool) {
+// findMissingKey finds a key in the range whose value is missing from a scan's result. It ignores
+// keys that have been written since the scan started.
+func findMissingKey(from, to string, before int, values [][]byte) (key string, isMissing bool) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
-	first, _ := placeOfKey(from)
+	first, _ := searchKey(from)
 	next := 0 // values are sorted by key
 	for _, w := range writtenKeys[first:] {
 		if w.key >= to {
 			break // even if to is empty: the tester then reads only part of the range
 		}
-		if w.value == "" || !w.isCertain || w.open > 0 || w.answered > before {
+		if w.value == "" || !w.isCertain || w.pending > 0 || w.completedAt > before {
 			continue
 		}
 		isValue := func(value []byte) bool { return string(value) == w.value }

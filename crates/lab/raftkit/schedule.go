@@ -10,65 +10,66 @@ import (
 
 // Schedule parameters, which the host passes as environment variables.
 var (
-	// delay is the maximum normal message latency, in microseconds. One in eight messages takes 12
-	// times as long, which reorders messages. With a delay of 0, the lab's reliable network
-	// delivers instantly.
-	delay = setting("RAFTKIT_DELAY", 0)
-	// late is the maximum extra delay of one in eight replies, in microseconds. One in eight
-	// requests is also delayed, by up to an eighth of this time. Both simulate a busy machine.
-	late = setting("RAFTKIT_LATE", 0)
-	// shuffle is the probability, in percent, of yielding at a lock or request. Without it,
+	// maxLatency is the maximum normal message latency, in microseconds. One in eight messages
+	// takes 12 times as long, which reorders messages. With a delay of 0, the lab's reliable
+	// network delivers instantly.
+	maxLatency = envInt("RAFTKIT_DELAY", 0)
+	// maxExtraDelay is the maximum extra delay of one in eight replies, in microseconds. One in
+	// eight requests is also delayed, by up to an eighth of this time. Both simulate a busy
+	// machine.
+	maxExtraDelay = envInt("RAFTKIT_LATE", 0)
+	// yieldPercent is the probability, in percent, of yielding at a lock or request. Without it,
 	// goroutines run in nearly the same order every time.
-	shuffle = setting("RAFTKIT_SHUFFLE", 0)
-	// pause is the maximum time that a goroutine sleeps when it yields, in microseconds. Without
+	yieldPercent = envInt("RAFTKIT_SHUFFLE", 0)
+	// maxPause is the maximum time that a goroutine sleeps when it yields, in microseconds. Without
 	// it, no time passes between two critical sections.
-	pause = setting("RAFTKIT_PAUSE", 0)
+	maxPause = envInt("RAFTKIT_PAUSE", 0)
 
-	random = rand.Uint64()
+	rngState = rand.Uint64()
 )
 
-func init() { wake = uint32(setting("RAFTKIT_WAKE", 50)) }
+func init() { wakeYieldPercent = uint32(envInt("RAFTKIT_WAKE", 50)) }
 
-func setting(name string, otherwise int) int {
+func envInt(name string, fallback int) int {
 	if n, err := strconv.Atoi(os.Getenv(name)); err == nil {
 		return n
 	}
-	return otherwise
+	return fallback
 }
 
 // randomBelow returns a random number in [0, limit), from a generator that the student's code does
 // not share.
 func randomBelow(limit int) int {
-	random = random*6364136223846793005 + 1442695040888963407
-	return int(random>>33) % limit
+	rngState = rngState*6364136223846793005 + 1442695040888963407
+	return int(rngState>>33) % limit
 }
 
-// travel sleeps for the latency of one message of this call. In interactive mode, it also traces
-// the latency so that the UI can animate the message.
-func travel(call int) {
-	if delay <= 0 {
+// simulateLatency sleeps for the latency of one message of this call. In interactive mode, it also
+// traces the latency so that the UI can animate the message.
+func simulateLatency(call int) {
+	if maxLatency <= 0 {
 		return
 	}
-	way := delayNow()
-	if hand != nil {
+	latency := randomLatency()
+	if session != nil {
 		kitLock.Lock()
-		newLine().number("rpc", call).number("takes", int(way.Microseconds())).write()
+		newLine().number("rpc", call).number("takes", int(latency.Microseconds())).write()
 		kitLock.Unlock()
 	}
-	time.Sleep(way)
+	time.Sleep(latency)
 }
 
-// delayNow returns a random latency for the next message.
-func delayNow() time.Duration {
-	way := delay/4 + randomBelow(delay*3/4+1)
+// randomLatency returns a random latency for the next message.
+func randomLatency() time.Duration {
+	latency := maxLatency/4 + randomBelow(maxLatency*3/4+1)
 	if randomBelow(8) == 0 {
-		way *= 12
+		latency *= 12
 	}
-	return time.Duration(way) * time.Microsecond
+	return time.Duration(latency) * time.Microsecond
 }
 
-// delaySome sleeps for up to the given time in one out of eight calls.
-func delaySome(microseconds int) {
+// maybeSleep sleeps for up to the given time in one out of eight calls.
+func maybeSleep(microseconds int) {
 	if microseconds > 0 && randomBelow(8) == 0 {
 		sleep(randomBelow(microseconds))
 	}
@@ -76,64 +77,64 @@ func delaySome(microseconds int) {
 
 func sleep(microseconds int) { time.Sleep(time.Duration(microseconds) * time.Microsecond) }
 
-// Shuffle randomly yields to other goroutines. It is called before a lock or a request, and after a
-// service receives an apply message.
-func Shuffle() {
+// MaybeYield randomly yields to other goroutines. It is called before a lock or a request, and
+// after a service receives an apply message.
+func MaybeYield() {
 	switch {
-	case shuffle <= 0 || randomBelow(100) >= shuffle:
-	case pause > 0:
-		sleep(randomBelow(pause))
+	case yieldPercent <= 0 || randomBelow(100) >= yieldPercent:
+	case maxPause > 0:
+		sleep(randomBelow(maxPause))
 	default:
 		runtime.Gosched()
 	}
 }
 
-// Building a command of at least longCommand bytes takes virtual time, at this rate.
-const longCommand, commandBytesPerMicrosecond = 1000, 100
+// Building a command of at least longCommandLen bytes takes virtual time, at this rate.
+const longCommandLen, commandBytesPerMicrosecond = 1000, 100
 
 // StartCalled is called before Start. It simulates the time that a test needs to build a long
 // command, so that servers whose timers expired along with the test's sleep run first. Otherwise
 // each of those timers would find the new entry and send it again.
 func StartCalled(command any) {
-	if text, ok := command.(string); ok && len(text) >= longCommand {
+	if text, ok := command.(string); ok && len(text) >= longCommandLen {
 		sleep(len(text) / commandBytesPerMicrosecond)
 	}
 }
 
-// GoroutineBegins is called when a goroutine starts. It simulates the scheduling delay of a busy
+// GoroutineStarted is called when a goroutine starts. It simulates the scheduling delay of a busy
 // machine.
-func GoroutineBegins() {
-	if pause > 0 && randomBelow(800) < shuffle {
-		sleep(randomBelow(pause * 12))
+func GoroutineStarted() {
+	if maxPause > 0 && randomBelow(800) < yieldPercent {
+		sleep(randomBelow(maxPause * 12))
 	}
-	Shuffle()
+	MaybeYield()
 }
 
 const (
-	// turnsPerLook is the number of loop iterations between clock checks.
-	turnsPerLook = 256
-	// spinTime is the minimum duration of those iterations if any of them sleeps.
-	spinTime = 200 * time.Microsecond
+	// iterationsPerClockCheck is the number of loop iterations between clock checks.
+	iterationsPerClockCheck = 256
+	// spinThreshold is the minimum duration of those iterations if any of them sleeps.
+	spinThreshold = 200 * time.Microsecond
 )
 
 var (
-	turns    int
-	lastTurn time.Time
+	loopIterations int
+	lastClockCheck time.Time
 )
 
-// LoopTurned is called in each iteration of a loop that may busy-wait. On a real machine, other
-// CPUs would make progress in the meantime. Here the host has to advance the clock.
-func LoopTurned() {
-	if turns++; turns%turnsPerLook != 0 {
+// OnLoopIteration is called in each iteration of a loop that may busy-wait. On a real machine,
+// other CPUs would make progress in the meantime. Here the host has to advance the clock.
+func OnLoopIteration() {
+	if loopIterations++; loopIterations%iterationsPerClockCheck != 0 {
 		return
 	}
 	now := time.Now()
-	if now.Sub(lastTurn) < spinTime {
+	if now.Sub(lastClockCheck) < spinThreshold {
 		hostSpin()
 	}
-	lastTurn = now
+	lastClockCheck = now
 	runtime.Gosched() // yield even if reading the clock used up the time
 }
 
-// Nothing is a no-op that replaces the print calls in GetState.
-func Nothing(...any) {}
+// Discard is a no-op that replaces the print calls in GetState.
+func Discard(...any) {}

@@ -8,9 +8,9 @@ import (
 
 // A Server is one incarnation of a server, from Make to Kill.
 type Server struct {
-	id, life int
-	layout   *layout        // nil until Make returns
-	raft     unsafe.Pointer // the student's struct
+	id, incarnation int
+	layout          *layout        // nil until Make returns
+	raft            unsafe.Pointer // the student's struct
 	// getState is a copy of GetState that the kit may call while the server's lock is held. It is
 	// nil if there is no lock, or if GetState waits for other goroutines.
 	getState func() (int, bool)
@@ -19,26 +19,26 @@ type Server struct {
 	mutexes        []*MutexHook
 	// main is the mutex that GetState locks or, failing that, the one held during the most
 	// assignments. It is nil if the server never locks.
-	main      *MutexHook
-	isMain    bool // main was identified through GetState
-	isKilled  bool
-	isHalted  bool // its process was killed; see HaltProcess
-	applyCh   unsafe.Pointer
-	disk      unsafe.Pointer // the persister
-	persister any
-	api       any     // the student's server
-	links     []*link // one per server
-	snapshot  int     // the index of the service's last snapshot, or 0
-	delivered int     // the last index that the service received from the apply channel
-	isTouched bool    // an assignment has run since the state was last read
-	hasTaught bool    // it took the first snapshot of the run
+	main              *MutexHook
+	isMainKnown       bool // main was identified through GetState
+	isKilled          bool
+	isHalted          bool // its process was killed; see HaltProcess
+	applyCh           unsafe.Pointer
+	disk              unsafe.Pointer // the persister
+	persister         any
+	api               any     // the student's server
+	links             []*link // one per server
+	snapshot          int     // the index of the service's last snapshot, or 0
+	delivered         int     // the last index that the service received from the apply channel
+	isDirty           bool    // an assignment has run since the state was last read
+	tookFirstSnapshot bool    // it took the first snapshot of the run
 
 	log        logView
 	savedLog   logView
 	savedLine  line // the last persisted state that was traced
-	reported   reported
+	reported   reportedState
 	voteFields voteFields // as of the last read
-	changed    changed
+	changed    changeTracker
 	// roleChanges is closed when the term or role changes. It is nil if there are no waiters.
 	roleChanges    chan struct{}
 	hasLateReply   bool // a reply is held until the server is reelected
@@ -49,28 +49,28 @@ type Server struct {
 var (
 	// servers indexes the servers by the address of the student's struct.
 	servers = map[unsafe.Pointer]*Server{}
-	// appliers indexes the servers by the address of their apply channel.
-	appliers = map[unsafe.Pointer]*Server{}
-	// savers indexes the servers by the address of their persister.
-	savers = map[unsafe.Pointer]*Server{}
+	// serversByApplyCh indexes the servers by the address of their apply channel.
+	serversByApplyCh = map[unsafe.Pointer]*Server{}
+	// serversByPersister indexes the servers by the address of their persister.
+	serversByPersister = map[unsafe.Pointer]*Server{}
 	// running holds the latest incarnation of each server.
-	running []*Server
-	lives   int
-	// unused is a GC ballast. Go collects garbage whenever the heap doubles, which would happen
+	running         []*Server
+	lastIncarnation int
+	// ballast is a GC ballast. Go collects garbage whenever the heap doubles, which would happen
 	// constantly with the few megabytes that the servers use. The ballast is never written, so it
 	// takes no physical memory.
-	unused []byte
+	ballast []byte
 )
 
-// unusedSize is the size of the ballast, and so the minimum allocation between collections.
-const unusedSize = 16 << 20
+// ballastSize is the size of the ballast, and so the minimum allocation between collections.
+const ballastSize = 16 << 20
 
 // MakeCalled is called before Make.
 func MakeCalled(peers any, me int, persister, applyCh any) *Server {
 	kitLock.Lock()
 	defer kitLock.Unlock()
-	if lives++; lives == 1 {
-		unused = make([]byte, unusedSize)
+	if lastIncarnation++; lastIncarnation == 1 {
+		ballast = make([]byte, ballastSize)
 		watchHolders()
 	}
 	// Kill is not hooked if it is promoted from an embedded struct.
@@ -79,26 +79,27 @@ func MakeCalled(peers any, me int, persister, applyCh any) *Server {
 			earlier.kill()
 		}
 	}
-	s := &Server{id: me, life: lives, applyCh: addressOf(applyCh), disk: addressOf(persister),
+	s := &Server{id: me, incarnation: lastIncarnation, applyCh: addressOf(applyCh),
+		disk:      addressOf(persister),
 		persister: persister}
-	appliers[s.applyCh], savers[s.disk] = s, s
-	delete(appliers, nil)
-	delete(savers, nil)
-	ends := endsIn(reflect.ValueOf(peers), structsMax)
+	serversByApplyCh[s.applyCh], serversByPersister[s.disk] = s, s
+	delete(serversByApplyCh, nil)
+	delete(serversByPersister, nil)
+	ends := findEndpoints(reflect.ValueOf(peers), maxStructDepth)
 	for i := range ends.Len() {
 		if link := links[ends.Index(i).Interface()]; link != nil {
 			link.from, link.to, link.owner = me, i, s
 			s.links = append(s.links, link)
 		}
 	}
-	line := newLine().number("start", me).number("life", s.life).number("of", ends.Len())
+	line := newLine().number("start", me).number("life", s.incarnation).number("of", ends.Len())
 	line.testLine().write()
 	return s
 }
 
-// endsIn finds the slice of a server's RPC endpoints. Some solutions pass Make a transport that
-// wraps them. It returns an empty slice if there are none within depth levels of nesting.
-func endsIn(peers reflect.Value, depth int) reflect.Value {
+// findEndpoints finds the slice of a server's RPC endpoints. Some solutions pass Make a transport
+// that wraps them. It returns an empty slice if there are none within depth levels of nesting.
+func findEndpoints(peers reflect.Value, depth int) reflect.Value {
 	for peers.Kind() == reflect.Pointer || peers.Kind() == reflect.Interface {
 		peers = peers.Elem()
 	}
@@ -109,8 +110,8 @@ func endsIn(peers reflect.Value, depth int) reflect.Value {
 	for i := 0; hasFields && i < peers.NumField(); i++ {
 		// Going through the address makes unexported fields readable.
 		part := reflect.NewAt(peers.Field(i).Type(), peers.Field(i).Addr().UnsafePointer())
-		ends := endsIn(part, depth-1)
-		if end, _ := pointedTo(ends.Type().Elem()); end.Name() == "ClientEnd" {
+		ends := findEndpoints(part, depth-1)
+		if end, _ := derefType(ends.Type().Elem()); end.Name() == "ClientEnd" {
 			return ends
 		}
 	}
@@ -137,18 +138,18 @@ func (s *Server) MakeReturned(raft any) {
 	s.raft, s.api = value.UnsafePointer(), raft
 	servers[s.raft] = s
 	s.hookMutexes(value.Elem(), 0, map[unsafe.Pointer]bool{})
-	if with, ok := raft.(interface {
+	if impl, ok := raft.(interface {
 		RaftkitGetState() (int, bool)
 		RaftkitGetLockedState() (int, bool)
 	}); ok {
-		s.getState, s.getLockedState = with.RaftkitGetState, with.RaftkitGetLockedState
+		s.getState, s.getLockedState = impl.RaftkitGetState, impl.RaftkitGetLockedState
 	}
 	findImplementations(value)
 	s.layout = layoutOf(value.Type().Elem())
 	s.learnName()
-	s.layout.begin(s.raft)
+	s.layout.initialize(s.raft)
 	s.report()
-	s.isMain = s.main != nil
+	s.isMainKnown = s.main != nil
 	for i, other := range running {
 		if other.id == s.id {
 			running[i] = s
@@ -158,8 +159,8 @@ func (s *Server) MakeReturned(raft any) {
 	running = append(running, s)
 }
 
-// depthOfMutexes is the maximum nesting depth of a mutex within a server.
-const depthOfMutexes = 6
+// maxMutexDepth is the maximum nesting depth of a mutex within a server.
+const maxMutexDepth = 6
 
 // hookMutexes associates every mutex reachable from value with the server.
 func (s *Server) hookMutexes(value reflect.Value, depth int, seen map[unsafe.Pointer]bool) {
@@ -173,7 +174,7 @@ func (s *Server) hookMutexes(value reflect.Value, depth int, seen map[unsafe.Poi
 		seen[value.UnsafePointer()] = true
 		value = value.Elem()
 	}
-	if value.Kind() != reflect.Struct || depth > depthOfMutexes || !isOfStudent(value.Type()) {
+	if value.Kind() != reflect.Struct || depth > maxMutexDepth || !isStudentType(value.Type()) {
 		return
 	}
 	for i := range value.NumField() {
@@ -196,9 +197,9 @@ type MutexHook struct {
 	assignments int // the number of the server's assignments made while it was held
 }
 
-// findMain updates the guess for the server's main mutex after an assignment.
-func (s *Server) findMain() {
-	if s.isMain {
+// updateMainMutex updates the guess for the server's main mutex after an assignment.
+func (s *Server) updateMainMutex() {
+	if s.isMainKnown {
 		return
 	}
 	for _, m := range s.mutexes {
@@ -211,23 +212,23 @@ func (s *Server) findMain() {
 	}
 }
 
-// isAsking is true while the kit calls a server's GetState or reads a peer.
-var isAsking bool
+// isInspecting is true while the kit calls a server's GetState or reads a peer.
+var isInspecting bool
 
-// Skips reports whether to skip a lock operation because the kit itself is the caller. In that case
-// the server's mutex is either already held or free.
-func (m *MutexHook) Skips() bool {
+// ShouldSkip reports whether to skip a lock operation because the kit itself is the caller. In that
+// case the server's mutex is either already held or free.
+func (m *MutexHook) ShouldSkip() bool {
 	if m.server != nil && m.server.isHalted {
 		select {}
 	}
-	if isAsking && m.server != nil && m.server.main == nil {
+	if isInspecting && m.server != nil && m.server.main == nil {
 		m.server.main = m
 	}
-	return isAsking
+	return isInspecting
 }
 
-// Unlocks is called before a mutex is unlocked, which is when changes become visible.
-func (m *MutexHook) Unlocks() {
+// BeforeUnlock is called before a mutex is unlocked, which is when changes become visible.
+func (m *MutexHook) BeforeUnlock() {
 	s := m.server
 	if s == nil || s.isKilled || s.main != nil && s.main != m && s.main.IsHeld {
 		return
@@ -237,16 +238,16 @@ func (m *MutexHook) Unlocks() {
 	kitLock.Unlock()
 }
 
-// ask calls GetState.
-func (s *Server) ask() (term int, leads bool) {
-	isAsking = true
-	if s.isMain {
-		term, leads = s.getLockedState()
+// callGetState calls GetState.
+func (s *Server) callGetState() (term int, isLeader bool) {
+	isInspecting = true
+	if s.isMainKnown {
+		term, isLeader = s.getLockedState()
 	} else {
-		term, leads = s.getState()
+		term, isLeader = s.getState()
 	}
-	isAsking = false
-	return term, leads
+	isInspecting = false
+	return term, isLeader
 }
 
 // KillReturned is called after Kill. A killed server is no longer traced.
@@ -264,23 +265,23 @@ func (s *Server) kill() {
 	}
 	s.isKilled = true
 	s.roleChanged()
-	newLine().number("kill", s.id).number("life", s.life).testLine().write()
+	newLine().number("kill", s.id).number("life", s.incarnation).testLine().write()
 	// Drop all references so that the server can be garbage collected.
 	delete(servers, s.raft)
-	delete(appliers, s.applyCh)
-	if savers[s.disk] == s {
-		delete(savers, s.disk)
+	delete(serversByApplyCh, s.applyCh)
+	if serversByPersister[s.disk] == s {
+		delete(serversByPersister, s.disk)
 	}
 	s.raft, s.getState, s.getLockedState, s.main, s.mutexes = nil, nil, nil, nil, nil
 	s.applyCh, s.disk, s.api = nil, nil, nil
 }
 
 // StartReturned is called after Start.
-func StartReturned(raft, command any, index, term int, leads bool) {
+func StartReturned(raft, command any, index, term int, isLeader bool) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	s := servers[addressOf(raft)]
-	if s == nil || !leads {
+	if s == nil || !isLeader {
 		return
 	}
 	s.learnRole(true)
@@ -291,20 +292,20 @@ func StartReturned(raft, command any, index, term int, leads bool) {
 }
 
 // GetStateReturned is called after GetState.
-func GetStateReturned(raft any, leads bool) {
+func GetStateReturned(raft any, isLeader bool) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	if s := servers[addressOf(raft)]; s != nil {
-		s.learnRole(leads)
+		s.learnRole(isLeader)
 	}
 }
 
 // learnRole records whether the current role value means leader, for servers whose GetState the kit
 // cannot call.
-func (s *Server) learnRole(leads bool) {
+func (s *Server) learnRole(isLeader bool) {
 	if s.getState == nil && s.layout.role != nil {
-		s.layout.leaders[s.layout.roleIn(s.raft)] = leads
-		s.layout.knowsLeader = s.layout.knowsLeader || leads
+		s.layout.leaders[s.layout.readRole(s.raft)] = isLeader
+		s.layout.knowsLeader = s.layout.knowsLeader || isLeader
 	}
 }
 
@@ -328,27 +329,27 @@ func SnapshotReturned(raft any, index int) {
 
 // Applied is called when a message is received from a channel that may be an apply channel.
 func Applied(applyCh, message any) {
-	if isApplied(applyCh, message) {
-		Shuffle() // simulate the service's processing time
+	if recordApply(applyCh, message) {
+		MaybeYield() // simulate the service's processing time
 	}
 }
 
-func isApplied(applyCh, message any) bool {
+func recordApply(applyCh, message any) bool {
 	kitLock.Lock()
 	defer kitLock.Unlock()
-	s := appliers[addressOf(applyCh)]
+	s := serversByApplyCh[addressOf(applyCh)]
 	if s == nil {
 		return false
 	}
-	s.delivered = max(s.delivered, indexOf(message))
+	s.delivered = max(s.delivered, applyMsgIndex(message))
 	s.reportUnlocked()
-	newLine().number("apply", s.id).number("life", s.life).value("is", message).write()
+	newLine().number("apply", s.id).number("life", s.incarnation).value("is", message).write()
 	return true
 }
 
-// indexOf returns the index in an apply message. Only one of its index fields is set: CommandIndex
-// or SnapshotIndex, or Index before 2018.
-func indexOf(message any) (index int) {
+// applyMsgIndex returns the index in an apply message. Only one of its index fields is set:
+// CommandIndex or SnapshotIndex, or Index before 2018.
+func applyMsgIndex(message any) (index int) {
 	v := reflect.ValueOf(message)
 	if v.Kind() == reflect.Pointer {
 		v = v.Elem()
@@ -361,11 +362,11 @@ func indexOf(message any) (index int) {
 	return index
 }
 
-// LoopWaits is called in each iteration of an event loop. If the loop, rather than a mutex, owns a
-// server's state, that state is consistent at this point.
-func LoopWaits() {
+// OnEventLoopIteration is called in each iteration of an event loop. If the loop, rather than a
+// mutex, owns a server's state, that state is consistent at this point.
+func OnEventLoopIteration() {
 	for _, s := range running {
-		if s.isTouched && s.main == nil && !s.isKilled {
+		if s.isDirty && s.main == nil && !s.isKilled {
 			kitLock.Lock()
 			s.report()
 			kitLock.Unlock()

@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// started returns the kit's view of a new server.
-func started(id int, raft any) *Server {
+// newTestServer returns the kit's view of a new server.
+func newTestServer(id int, raft any) *Server {
 	s := &Server{id: id}
 	s.MakeReturned(raft)
 	running = nil
@@ -23,7 +23,7 @@ func expectState(t *testing.T, s *Server, want string) {
 	t.Helper()
 	s.report()
 	if got := string(s.reported.line); !strings.Contains(got, want) {
-		t.Errorf("%s has no %s", got, want)
+		t.Errorf("%s does not contain %s", got, want)
 	}
 }
 
@@ -33,7 +33,7 @@ func TestEntriesMayBeTuplesOrMaps(t *testing.T) {
 	arrays := &struct{ log [][2]any }{}
 	slices := &struct{ log [][]any }{}
 	maps := &struct{ log []map[string]any }{}
-	all := []*Server{started(0, arrays), started(0, slices), started(0, maps)}
+	all := []*Server{newTestServer(0, arrays), newTestServer(0, slices), newTestServer(0, maps)}
 	for i, term := range []int{1, 1, 3} {
 		arrays.log = append(arrays.log, [2]any{7 + i, term})
 		slices.log = append(slices.log, []any{7 + i, term})
@@ -51,7 +51,7 @@ func TestSnapshotTermIsNotEntryTerm(t *testing.T) {
 		SnapshotTerm, CommandTerm int
 	}
 	raft := &struct{ pendingLogs, logs []message }{}
-	s := started(0, raft)
+	s := newTestServer(0, raft)
 	raft.logs = []message{{CommandTerm: 2}}
 	expectState(t, s, `"last":1,"log":[[1,2]]`)
 }
@@ -66,7 +66,7 @@ func TestLogMayBeInInterface(t *testing.T) {
 		fmt.Stringer
 		entries []testEntry
 	}{}
-	s := started(0, &struct {
+	s := newTestServer(0, &struct {
 		peers []peer
 		log   fmt.Stringer
 	}{log: log})
@@ -79,7 +79,7 @@ func TestNumbersMayBeInInterfaces(t *testing.T) {
 		votedFor    any
 		commitIndex atomic.Value
 	}{}
-	s := started(0, raft)
+	s := newTestServer(0, raft)
 	expectState(t, s, `"vote":-1,"commit":0`)
 	raft.votedFor = 2
 	raft.commitIndex.Store(5)
@@ -88,7 +88,7 @@ func TestNumbersMayBeInInterfaces(t *testing.T) {
 
 func TestPrefersFieldNameFromPaper(t *testing.T) {
 	raft := &struct{ leaderCommitIndex, commitIndex int }{}
-	s := started(0, raft)
+	s := newTestServer(0, raft)
 	raft.leaderCommitIndex, raft.commitIndex = 9, 5
 	expectState(t, s, `"commit":5`)
 }
@@ -96,8 +96,8 @@ func TestPrefersFieldNameFromPaper(t *testing.T) {
 func TestVoteMayBeStringOrOption(t *testing.T) {
 	type namedRaft struct{ id, votedFor string }
 	voter := &namedRaft{id: "A"}
-	s := started(0, voter)
-	started(1, &namedRaft{id: "B"})
+	s := newTestServer(0, voter)
+	newTestServer(1, &namedRaft{id: "B"})
 	expectState(t, s, `"vote":-1`)
 	voter.votedFor = "B"
 	expectState(t, s, `"vote":1`)
@@ -107,7 +107,7 @@ func TestVoteMayBeStringOrOption(t *testing.T) {
 		Valid bool
 	}
 	raft := &struct{ votedFor option }{}
-	s = started(0, raft)
+	s = newTestServer(0, raft)
 	expectState(t, s, `"vote":-1`)
 	raft.votedFor = option{0, true}
 	expectState(t, s, `"vote":0`)
@@ -116,7 +116,7 @@ func TestVoteMayBeStringOrOption(t *testing.T) {
 func TestVoteFromEarlierTermIsIgnored(t *testing.T) {
 	type termRaft struct{ currentTerm, votedFor, votedForTerm int }
 	raft := &termRaft{votedFor: -1}
-	s := started(0, raft)
+	s := newTestServer(0, raft)
 	*raft = termRaft{1, 2, 1}
 	expectState(t, s, `"term":1,"vote":2`)
 	raft.currentTerm = 2
@@ -125,7 +125,7 @@ func TestVoteFromEarlierTermIsIgnored(t *testing.T) {
 	// Here only candidates write the field.
 	delete(layouts, reflect.TypeFor[termRaft]())
 	*raft = termRaft{votedFor: -1}
-	s = started(0, raft)
+	s = newTestServer(0, raft)
 	*raft = termRaft{1, 0, 1}
 	s.report()
 	*raft = termRaft{2, 2, 1}
@@ -133,8 +133,8 @@ func TestVoteFromEarlierTermIsIgnored(t *testing.T) {
 
 	// Here the field is not persisted.
 	delete(layouts, reflect.TypeFor[termRaft]())
-	started(0, &termRaft{votedFor: -1})
-	expectState(t, started(0, &termRaft{1, 2, 0}), `"term":1,"vote":2`)
+	newTestServer(0, &termRaft{votedFor: -1})
+	expectState(t, newTestServer(0, &termRaft{1, 2, 0}), `"term":1,"vote":2`)
 }
 
 // The service does not receive no-op entries, and the commit index is relative to the slice.
@@ -144,7 +144,7 @@ func TestIndexedEntriesNeedNoSnapshotBase(t *testing.T) {
 		log                      []entry
 		commitIndex, lastApplied int
 	}{log: make([]entry, 1)}
-	s := started(0, raft)
+	s := newTestServer(0, raft)
 	for index := 1; index <= 9; index++ {
 		raft.log = append(raft.log, entry{max(0, index-3), index, 1})
 	}
@@ -168,7 +168,7 @@ func TestHiddenEntriesDoNotShiftIndexes(t *testing.T) {
 		log           []entry
 		snapshotIndex int
 	}{log: make([]entry, 1)}
-	s := started(0, raft)
+	s := newTestServer(0, raft)
 	for term := 1; term <= 3; term++ {
 		raft.log = append(raft.log, entry{2*term - 1, term, nil}, entry{2 * term, term, 10 * term})
 		s.report()
@@ -180,10 +180,10 @@ func TestHiddenEntriesDoNotShiftIndexes(t *testing.T) {
 }
 
 func TestLongCommandTakesTime(t *testing.T) {
-	began := time.Now()
-	StartCalled(strings.Repeat("x", 100*longCommand))
-	if took := time.Since(began); took < time.Millisecond {
-		t.Errorf("it takes %v", took)
+	start := time.Now()
+	StartCalled(strings.Repeat("x", 100*longCommandLen))
+	if took := time.Since(start); took < time.Millisecond {
+		t.Errorf("took %v, want at least 1ms", took)
 	}
 }
 
@@ -193,12 +193,12 @@ func TestFindsServerThatOwnsTimer(t *testing.T) {
 		heartbeat timer
 		election  *timer
 	}{election: &timer{}}
-	s := started(0, raft)
+	s := newTestServer(0, raft)
 	running = []*Server{s}
 	defer func() { running = nil }()
 	var got []string
 	for _, part := range []*timer{&raft.heartbeat, raft.election, {}} {
-		owner, name := serverWith(part)
+		owner, name := findFieldOwner(part)
 		got = append(got, fmt.Sprint(owner == s, " ", name))
 	}
 	if want := "true heartbeat,true election,false "; strings.Join(got, ",") != want {
@@ -214,8 +214,8 @@ func TestFindsEndpointsInTransport(t *testing.T) {
 	}
 	direct := &struct{ peers []*ClientEnd }{make([]*ClientEnd, 3)}
 	for peers, want := range map[any]int{&transport{[]int{1}, direct}: 3, &transport{}: 0, 5: 0} {
-		if got := endsIn(reflect.ValueOf(peers), structsMax).Len(); got != want {
-			t.Errorf("%v has %d ends", peers, got)
+		if got := findEndpoints(reflect.ValueOf(peers), maxStructDepth).Len(); got != want {
+			t.Errorf("%v: unexpected endpoint count %d", peers, got)
 		}
 	}
 }
@@ -227,7 +227,7 @@ func TestFieldChangedBeforeSnapshotIsNotBase(t *testing.T) {
 		requestID, lastAppliedIndex int
 		commitIndex                 int
 	}{log: make([]testEntry, 1)}
-	s := started(0, raft)
+	s := newTestServer(0, raft)
 	raft.log, raft.requestID, raft.commitIndex = make([]testEntry, 8), 5, 7
 	s.delivered = 6
 	s.report()
@@ -244,7 +244,7 @@ func TestInfersNoOpIndexingFromCommitIndex(t *testing.T) {
 		log         []entry
 		commitIndex int
 	}{}
-	s := started(0, raft)
+	s := newTestServer(0, raft)
 	raft.log, raft.commitIndex = []entry{{1, 1}, {1, 2}, {2, 2}}, 2
 	expectState(t, s, `"last":2`)
 	raft.commitIndex = 3
@@ -255,7 +255,7 @@ func TestRoleMayBeType(t *testing.T) {
 	type follower struct{ ticks int }
 	type leader struct{ ticks int }
 	raft := &struct{ role any }{&follower{}}
-	s := started(0, raft)
+	s := newTestServer(0, raft)
 	raft.role = &leader{}
 	s.learnRole(true)
 	raft.role = &leader{ticks: 1}
@@ -265,12 +265,12 @@ func TestRoleMayBeType(t *testing.T) {
 }
 
 func TestRestartKillsPreviousIncarnation(t *testing.T) {
-	earlier, other := started(1, &plainRaft{}), started(2, &plainRaft{})
+	earlier, other := newTestServer(1, &plainRaft{}), newTestServer(2, &plainRaft{})
 	running = []*Server{earlier, other}
 	defer func() { running = nil }()
 	MakeCalled(nil, 1, nil, nil)
 	if !earlier.isKilled || other.isKilled {
-		t.Errorf("crashed: %t and %t", earlier.isKilled, other.isKilled)
+		t.Errorf("isKilled = %t and %t, want true and false", earlier.isKilled, other.isKilled)
 	}
 }
 
@@ -279,7 +279,7 @@ func TestLastIndexMayBeRelativeToSnapshot(t *testing.T) {
 		log                         []testEntry
 		lastLogIndex, snapshotIndex int
 	}{log: make([]testEntry, 1)}
-	s := started(0, raft)
+	s := newTestServer(0, raft)
 	raft.log, raft.lastLogIndex = make([]testEntry, 8), 7
 	s.report()
 	s.checkLog(nil, 7, 0)

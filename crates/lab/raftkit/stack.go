@@ -9,12 +9,12 @@ import (
 // so derived data is computed only once.
 type callStack struct {
 	pcs []uintptr
-	// callers caches the result of via.
+	// callers caches the result of callSites.
 	callers *string
 }
 
-// framesMax is the maximum number of frames in a callStack.
-const framesMax = 16
+// maxFrames is the maximum number of frames in a callStack.
+const maxFrames = 16
 
 // stackHash returns a hash of the current stack. The builder adds it to Go's runtime. It is nil if
 // that patch fails.
@@ -26,9 +26,9 @@ var stackHash func() uint64
 // same few hundred stacks.
 var knownStacks = map[uint64]*callStack{}
 
-// stackAbove returns the current stack without its innermost frames. If skip is 1, it starts at the
-// caller's caller. The caller must hold kitLock.
-func stackAbove(skip int) *callStack {
+// captureStack returns the current stack without its innermost frames. If skip is 1, it starts at
+// the caller's caller. The caller must hold kitLock.
+func captureStack(skip int) *callStack {
 	var hash uint64
 	if stackHash != nil {
 		hash = stackHash()
@@ -36,17 +36,17 @@ func stackAbove(skip int) *callStack {
 			return known
 		}
 	}
-	pcs := make([]uintptr, framesMax)
+	pcs := make([]uintptr, maxFrames)
 	stack := &callStack{pcs: pcs[:runtime.Callers(skip+2, pcs)]}
 	knownStacks[hash] = stack
 	return stack
 }
 
-// via returns the call sites that led to the innermost student function. The result can be cached
-// because home is constant within a program.
-func (s *callStack) via(home string) string {
+// callSites returns the call sites that led to the innermost student function. The result can be
+// cached because pkgPrefix is constant within a program.
+func (s *callStack) callSites(pkgPrefix string) string {
 	if s.callers == nil {
-		lines := callers(home, s.pcs)
+		lines := formatCallers(pkgPrefix, s.pcs)
 		s.callers = &lines
 	}
 	return *s.callers

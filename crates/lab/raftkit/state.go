@@ -8,16 +8,16 @@ type part int
 const (
 	termPart part = iota
 	votePart
-	leadsPart
+	leaderPart
 	commitPart
 	appliedPart
 	logPart
-	// cutPart is a truncation of the log.
-	cutPart
-	// clearPart is a vote that was cleared within its term before another vote was cast.
-	clearPart
-	// backPart is a decrease of the applied index before it increased again.
-	backPart
+	// truncationPart is a truncation of the log.
+	truncationPart
+	// voteClearedPart is a vote that was cleared within its term before another vote was cast.
+	voteClearedPart
+	// appliedRewindPart is a decrease of the applied index before it increased again.
+	appliedRewindPart
 	partCount
 )
 
@@ -31,8 +31,8 @@ var partNames = [partCount]string{
 // numbers holds the values of the integer parts.
 type numbers [numberParts]int
 
-// reported holds the contents of the last state line.
-type reported struct {
+// reportedState holds the contents of the last state line.
+type reportedState struct {
 	line    line // without the source location
 	log     int  // the offset of the log fields in line
 	numbers numbers
@@ -50,81 +50,81 @@ func (s *Server) report() {
 	if l.log.isKnown() {
 		s.learnSnapshot()
 		s.log.read(l.log, s.raft)
-		s.learnPlacesCount()
+		s.detectPositionalIndexes()
 	}
-	if s.hasTaught {
-		s.learnFalls()
+	if s.tookFirstSnapshot {
+		s.detectRelativeIndexes()
 	}
 	line := stateLine[:0]
-	term, leads, isKnown := s.readRole()
+	term, isLeader, isKnown := s.readRole()
 	now[termPart] = term
 	line = line.number("term", term)
 	s.checkVoteTerm(term)
 	if l.vote != nil || l.votes != nil {
-		now[votePart] = l.voteIn(term, s.raft)
+		now[votePart] = l.voteInTerm(term, s.raft)
 		line = line.number("vote", now[votePart])
 	}
 	if isKnown {
-		now[leadsPart] = toNumber(leads)
-		line = line.boolean("leads", leads)
+		now[leaderPart] = boolToInt(isLeader)
+		line = line.boolean("leads", isLeader)
 	}
 	now[commitPart], now[appliedPart] = s.readCommit(), s.readApplied()
 	line = line.number("commit", now[commitPart]).number("applied", now[appliedPart])
 	log := len(line)
 	if l.log.isKnown() {
 		line = line.number("last", s.log.last)
-		line = append(pairs(line.key("log"), s.log.runs), ',')
+		line = append(appendPairs(line.key("log"), s.log.runs), ',')
 	}
 	stateLine = line
-	s.isTouched = false
+	s.isDirty = false
 	old := &s.reported
-	if string(line) == string(old.line) && s.changed.by[backPart].assignment == 0 {
-		s.changed.forget()
+	if string(line) == string(old.line) && s.changed.causes[appliedRewindPart].assignment == 0 {
+		s.changed.reset()
 		return
 	}
 	isLogNew := len(old.line) > 0 && string(line[log:]) != string(old.line[old.log:])
-	full := append(newLine().number("id", s.id).number("life", s.life), line...)
-	s.assignments(s.codeLine(full), now, isLogNew).write()
-	if now[termPart] != old.numbers[termPart] || now[leadsPart] != old.numbers[leadsPart] {
+	full := append(newLine().number("id", s.id).number("life", s.incarnation), line...)
+	s.appendAssignments(s.appendLocation(full), now, isLogNew).write()
+	if now[termPart] != old.numbers[termPart] || now[leaderPart] != old.numbers[leaderPart] {
 		s.roleChanged()
 	}
 	old.line, old.log, old.numbers = append(old.line[:0], line...), log, now
-	s.changed = changed{numbers: now, log: s.layout.shapeOfLog(s.raft)}
+	s.changed = changeTracker{numbers: now, log: s.layout.logFingerprint(s.raft)}
 }
 
 // readRole returns the term and, if known, whether the server is the leader.
-func (s *Server) readRole() (term int, leads, isKnown bool) {
+func (s *Server) readRole() (term int, isLeader, isKnown bool) {
 	if s.getState != nil {
-		term, leads = s.ask()
-		return term, leads, true
+		term, isLeader = s.callGetState()
+		return term, isLeader, true
 	}
 	if s.layout.term != nil {
 		term = s.layout.term.int(s.raft)
 	}
 	if s.layout.role != nil {
-		leads, isKnown = s.layout.leaders[s.layout.roleIn(s.raft)]
+		isLeader, isKnown = s.layout.leaders[s.layout.readRole(s.raft)]
 		isKnown = isKnown || s.layout.knowsLeader
 	}
-	return term, leads, isKnown
+	return term, isLeader, isKnown
 }
 
 // readCommit returns the commit index. Some solutions have no such field and apply immediately.
 func (s *Server) readCommit() int {
 	if s.layout.commit == nil {
-		return s.received()
+		return s.lastDeliveredIndex()
 	}
 	commit := s.layout.commit.int(s.raft) - s.layout.commitStart
-	return max(0, commit) + s.fallen(s.layout.commitFalls)
+	return max(0, commit) + s.relativeOffset(s.layout.commitDrop)
 }
 
 // readApplied returns the applied index. If the server does not track it, the last index that the
 // service received is used.
 func (s *Server) readApplied() int {
 	if s.layout.applied == nil {
-		return min(s.received(), s.readCommit())
+		return min(s.lastDeliveredIndex(), s.readCommit())
 	}
 	applied := s.layout.applied.int(s.raft) - s.layout.appliedStart
-	return max(0, applied) + s.fallen(s.layout.appliedFalls)
+	return max(0, applied) + s.relativeOffset(s.layout.appliedDrop)
 }
 
 // learnSnapshot infers the log layout from the first snapshot that any server takes.
@@ -133,41 +133,42 @@ func (s *Server) learnSnapshot() {
 	if !l.log.learnSnapshot(s.raft, s.snapshot, &s.log) {
 		return
 	}
-	s.hasTaught = true
+	s.tookFirstSnapshot = true
 	if l.applied == l.log.base {
 		l.applied = nil // lastAppliedIndex can mean the snapshot's last index
 	}
 }
 
-// learnFalls detects whether the commit and applied indexes dropped by the index of the first
-// snapshot, give or take one. Some solutions store both relative to the start of the log.
-func (s *Server) learnFalls() {
-	s.hasTaught = false
+// detectRelativeIndexes detects whether the commit and applied indexes dropped by the index of the
+// first snapshot, give or take one. Some solutions store both relative to the start of the log.
+func (s *Server) detectRelativeIndexes() {
+	s.tookFirstSnapshot = false
 	l, old := s.layout, &s.reported.numbers
 	l.firstSnapshot = s.log.snapshot
-	fall := func(before, now int) int {
-		if fall := before - now; fall >= l.firstSnapshot-1 && fall <= l.firstSnapshot+1 {
-			return fall
+	drop := func(before, now int) int {
+		if drop := before - now; drop >= l.firstSnapshot-1 && drop <= l.firstSnapshot+1 {
+			return drop
 		}
 		return 0
 	}
-	l.commitFalls = fall(old[commitPart], s.readCommit())
-	l.appliedFalls = fall(old[appliedPart], s.readApplied())
+	l.commitDrop = drop(old[commitPart], s.readCommit())
+	l.appliedDrop = drop(old[appliedPart], s.readApplied())
 }
 
-// fallen returns the offset that makes such a relative index absolute.
-func (s *Server) fallen(atFirst int) int {
-	if atFirst <= 0 || s.log.snapshot == 0 {
+// relativeOffset returns the offset that makes such a relative index absolute.
+func (s *Server) relativeOffset(initialDrop int) int {
+	if initialDrop <= 0 || s.log.snapshot == 0 {
 		return 0
 	}
-	return s.log.snapshot + atFirst - s.layout.firstSnapshot
+	return s.log.snapshot + initialDrop - s.layout.firstSnapshot
 }
 
-// received returns the last index that the service received, as an entry or in a snapshot.
-func (s *Server) received() int { return max(s.delivered, s.log.snapshot) }
+// lastDeliveredIndex returns the last index that the service received, as an entry or in a
+// snapshot.
+func (s *Server) lastDeliveredIndex() int { return max(s.delivered, s.log.snapshot) }
 
-func toNumber(yes bool) int {
-	if yes {
+func boolToInt(value bool) int {
+	if value {
 		return 1
 	}
 	return 0
@@ -181,12 +182,12 @@ func (s *Server) reportUnlocked() {
 	}
 }
 
-// shapeOfLog is a fingerprint that is cheap to compare and differs after almost any log change.
-type shapeOfLog struct {
+// logFingerprint is a fingerprint that is cheap to compare and differs after almost any log change.
+type logFingerprint struct {
 	length, address, lastTerm, base, end int
 }
 
-func (l *layout) shapeOfLog(server unsafe.Pointer) (shape shapeOfLog) {
+func (l *layout) logFingerprint(server unsafe.Pointer) (shape logFingerprint) {
 	log := l.log
 	if log == nil {
 		return shape
@@ -212,7 +213,7 @@ func (l *layout) shapeOfLog(server unsafe.Pointer) (shape shapeOfLog) {
 
 // isShorterThan reports whether the log is shorter than old. Without an end field, this includes
 // compaction by a snapshot as well as truncation.
-func (s shapeOfLog) isShorterThan(old shapeOfLog, keepsOldEntries bool) bool {
+func (s logFingerprint) isShorterThan(old logFingerprint, keepsOldEntries bool) bool {
 	if keepsOldEntries {
 		return s.end < old.end
 	}

@@ -17,10 +17,10 @@ type Region struct {
 
 // A StoreRequest is a command for the peer of a region on a store.
 type StoreRequest struct {
-	Verb   string // "put", "get", "delete", "scan", "split" or "compact"
-	Region *Region
-	Store  uint64
-	Wait   time.Duration // how long to wait for the reply
+	Verb    string // "put", "get", "delete", "scan", "split" or "compact"
+	Region  *Region
+	Store   uint64
+	Timeout time.Duration // how long to wait for the reply
 
 	Family     string
 	Key, Value []byte   // for a scan: the start and end keys
@@ -52,24 +52,25 @@ const (
 )
 
 const (
-	// operationWait is the timeout of an operation, as in the course's tests.
-	operationWait = 5 * time.Second
-	// readWait is how long a read waits before retrying. A write waits for the full timeout.
-	readWait = time.Second
-	// adminWait is how long an admin request waits for a rejection. Many solutions never respond.
-	adminWait = 200 * time.Millisecond
-	// retryPause is the interval between retries, and pollPause is the polling interval.
-	retryPause, pollPause = 100 * time.Millisecond, 10 * time.Millisecond
-	// scanMax is the maximum number of rows per scan, and errorMax the maximum error length in
-	// bytes.
-	scanMax, errorMax = 1_000, 200
+	// operationTimeout is the timeout of an operation, as in the course's tests.
+	operationTimeout = 5 * time.Second
+	// readTimeout is how long a read waits before retrying. A write waits for the full timeout.
+	readTimeout = time.Second
+	// adminTimeout is how long an admin request waits for a rejection. Many solutions never
+	// respond.
+	adminTimeout = 200 * time.Millisecond
+	// retryInterval is the interval between retries, and pollInterval is the polling interval.
+	retryInterval, pollInterval = 100 * time.Millisecond, 10 * time.Millisecond
+	// maxScanRows is the maximum number of rows per scan, and maxErrorLen the maximum error length
+	// in bytes.
+	maxScanRows, maxErrorLen = 1_000, 200
 )
 
 // An operation is a user's request to the stores or the scheduler.
 type operation struct {
-	*storesByHand
-	number int
-	until  time.Time
+	*storeSession
+	number   int
+	deadline time.Time
 
 	verb, family string
 	region       uint64
@@ -78,44 +79,45 @@ type operation struct {
 	key, value   []byte
 }
 
-// begin starts an operation of the form "VERB REGION STORE OTHER FAMILY KEY VALUE". KEY and VALUE
-// are hex-encoded.
-func (h *storesByHand) begin(order string) {
-	words := strings.Split(order, " ")
-	if len(words) != 7 {
+// startOperation starts an operation of the form "VERB REGION STORE OTHER FAMILY KEY VALUE". KEY
+// and VALUE are hex-encoded.
+func (h *storeSession) startOperation(command string) {
+	parts := strings.Split(command, " ")
+	if len(parts) != 7 {
 		return
 	}
 	h.operations++
-	o := &operation{storesByHand: h, number: h.operations, verb: words[0], family: words[4],
-		until: time.Now().Add(operationWait)}
+	o := &operation{storeSession: h, number: h.operations, verb: parts[0], family: parts[4],
+		deadline: time.Now().Add(operationTimeout)}
 	for i, number := range []*uint64{&o.region, &o.store, &o.other} {
-		*number, _ = strconv.ParseUint(words[1+i], 10, 64)
+		*number, _ = strconv.ParseUint(parts[1+i], 10, 64)
 	}
-	o.key, _ = hex.DecodeString(words[5])
-	o.value, _ = hex.DecodeString(words[6])
-	o.tell(append(plain(append(line{}.key("order"), '"'), order), '"', ','))
+	o.key, _ = hex.DecodeString(parts[5])
+	o.value, _ = hex.DecodeString(parts[6])
+	o.trace(append(appendEscaped(append(line{}.key("order"), '"'), command), '"', ','))
 	go func() {
-		reply := o.carryOut()
+		reply := o.execute()
 		l := line{}.text("outcome", reply.Outcome)
-		l = l.hex("error", []byte(reply.Error[:min(len(reply.Error), errorMax)]))
-		o.tell(l.rows(reply.Rows))
+		l = l.hex("error", []byte(reply.Error[:min(len(reply.Error), maxErrorLen)]))
+		o.trace(l.rows(reply.Rows))
 	}()
 }
 
-func (o *operation) tell(fields line) {
+func (o *operation) trace(fields line) {
 	kitLock.Lock()
 	defer kitLock.Unlock()
 	append(newLine().number("operation", o.number), fields...).write()
 }
 
-func (o *operation) carryOut() StoreReply {
+func (o *operation) execute() StoreReply {
 	switch o.verb {
 	case "put", "delete":
-		return o.request(StoreRequest{Verb: o.verb, Key: o.key, Value: o.value, Wait: operationWait})
+		return o.request(StoreRequest{Verb: o.verb, Key: o.key, Value: o.value,
+			Timeout: operationTimeout})
 	case "get":
-		return o.request(StoreRequest{Verb: o.verb, Key: o.key, Wait: readWait})
+		return o.request(StoreRequest{Verb: o.verb, Key: o.key, Timeout: readTimeout})
 	case "scan":
-		return o.scan(o.key, o.value, int(min(o.other, scanMax)))
+		return o.scan(o.key, o.value, int(min(o.other, maxScanRows)))
 	case "split":
 		return o.split()
 	case "compact":
@@ -124,7 +126,7 @@ func (o *operation) carryOut() StoreReply {
 		if added := o.schedule("add", o.other); added.Outcome != Done {
 			return added
 		}
-		o.until = time.Now().Add(operationWait)
+		o.deadline = time.Now().Add(operationTimeout)
 		return o.schedule("remove", o.store)
 	}
 	return o.schedule(o.verb, o.store)
@@ -134,18 +136,18 @@ func (o *operation) carryOut() StoreReply {
 // operation times out.
 func (o *operation) request(r StoreRequest) StoreReply {
 	reply := StoreReply{Outcome: noLeader}
-	for r.Family = o.family; time.Now().Before(o.until); time.Sleep(retryPause) {
-		if r.Region, r.Store = o.cluster.RegionWith(r.Key), o.store; r.Region == nil {
+	for r.Family = o.family; time.Now().Before(o.deadline); time.Sleep(retryInterval) {
+		if r.Region, r.Store = o.cluster.RegionByKey(r.Key), o.store; r.Region == nil {
 			continue
 		}
-		if leader := leaderOf(r.Region.ID); r.Store == 0 && leader != nil {
+		if leader := findLeader(r.Region.ID); r.Store == 0 && leader != nil {
 			r.Store = uint64(leader.store)
 		}
 		if r.Store == 0 {
 			continue
 		}
 		reply = o.send(r)
-		isLostWrite := reply.Outcome == Unknown && r.Wait != readWait
+		isLostWrite := reply.Outcome == Unknown && r.Timeout != readTimeout
 		if reply.Outcome == Done || reply.Outcome == Malformed || isLostWrite || o.store != 0 {
 			break
 		}
@@ -153,8 +155,8 @@ func (o *operation) request(r StoreRequest) StoreReply {
 	return reply
 }
 
-// judgedCalls maps verbs to their names in the client history that the checker reads.
-var judgedCalls = map[string]string{"put": "Put", "delete": "Delete", "get": "Get"}
+// historyCallNames maps verbs to their names in the client history that the checker reads.
+var historyCallNames = map[string]string{"put": "Put", "delete": "Delete", "get": "Get"}
 
 // send makes one attempt on one store. The checker sees each attempt as a separate request, because
 // a store may apply a write that it has rejected.
@@ -170,37 +172,37 @@ func (o *operation) send(r StoreRequest) StoreReply {
 			r.IDs = append(r.IDs, o.cluster.AllocID())
 		}
 	}
-	o.tell(line{}.number("sent", int(r.Store)))
+	o.trace(line{}.number("sent", int(r.Store)))
 	// A test may have written this key without the write being traced.
-	_, isTold := told[judgedKey(r.Family, r.Key)]
-	call := judgedCalls[r.Verb]
-	if call == "" || call == "Get" && o.isAfterTest && !isTold {
+	_, isTraced := tracedValues[historyKey(r.Family, r.Key)]
+	call := historyCallNames[r.Verb]
+	if call == "" || call == "Get" && o.isAfterTest && !isTraced {
 		return o.cluster.Send(r)
 	}
 	var values [][]byte
 	if call == "Put" {
 		values = append(values, r.Value)
 	}
-	question := StoreAsked(call, r.Family, r.Key, values...)
+	pending := StoreRequestStarted(call, r.Family, r.Key, values...)
 	reply := o.cluster.Send(r)
 	switch {
 	case reply.Outcome != Done:
 	case call != "Get":
-		StoreAnswered(question)
+		StoreRequestFinished(pending)
 	case len(reply.Rows) == 0:
-		StoreAnswered(question, nil)
+		StoreRequestFinished(pending, nil)
 	default:
-		StoreAnswered(question, reply.Rows[0].Value)
+		StoreRequestFinished(pending, reply.Rows[0].Value)
 	}
 	return reply
 }
 
-// leaderOf returns the region's leader with the highest term, or nil.
-func leaderOf(region uint64) (leader *replica) {
-	for _, r := range made {
-		leads := r.region == int(region) && r.isAlive && !r.isRemoved && r.peer != nil &&
-			r.peer.told.Leads
-		if leads && (leader == nil || r.peer.told.Term > leader.peer.told.Term) {
+// findLeader returns the region's leader with the highest term, or nil.
+func findLeader(region uint64) (leader *replica) {
+	for _, r := range allReplicas {
+		isLeader := r.region == int(region) && r.isAlive && !r.isRemoved && r.peer != nil &&
+			r.peer.traced.IsLeader
+		if isLeader && (leader == nil || r.peer.traced.Term > leader.peer.traced.Term) {
 			leader = r
 		}
 	}
@@ -212,7 +214,7 @@ func (o *operation) scan(start, end []byte, limit int) StoreReply {
 	all := StoreReply{Outcome: Done}
 	for len(all.Rows) < limit && (len(end) == 0 || bytes.Compare(start, end) < 0) {
 		part := o.request(StoreRequest{Verb: "scan", Key: start, Value: end,
-			Limit: limit - len(all.Rows), Wait: readWait})
+			Limit: limit - len(all.Rows), Timeout: readTimeout})
 		if part.Outcome != Done {
 			return part
 		}
@@ -235,7 +237,7 @@ func (o *operation) split() StoreReply {
 		if region == nil {
 			return StoreReply{Outcome: noLeader}
 		}
-		all := o.scan(region.Start, region.End, scanMax)
+		all := o.scan(region.Start, region.End, maxScanRows)
 		if all.Outcome != Done {
 			return all
 		}
@@ -244,20 +246,21 @@ func (o *operation) split() StoreReply {
 		}
 		key = all.Rows[len(all.Rows)/2].Key
 	}
-	return o.await(o.request(StoreRequest{Verb: "split", Key: key, Wait: adminWait}), func() bool {
-		region := o.cluster.RegionWith(key)
-		return region != nil && bytes.Equal(region.Start, key)
-	})
+	return o.await(o.request(StoreRequest{Verb: "split", Key: key, Timeout: adminTimeout}),
+		func() bool {
+			region := o.cluster.RegionByKey(key)
+			return region != nil && bytes.Equal(region.Start, key)
+		})
 }
 
 // compact discards all applied entries except the last, like TinyKV's own log GC.
 func (o *operation) compact() StoreReply {
-	leader, region := leaderOf(o.region), o.cluster.RegionByID(o.region)
+	leader, region := findLeader(o.region), o.cluster.RegionByID(o.region)
 	if leader == nil || region == nil {
 		return StoreReply{Outcome: noLeader}
 	}
 	peer := leader.peer
-	if leader.disk.applied <= peer.told.First {
+	if leader.disk.applied <= peer.traced.First {
 		return StoreReply{Outcome: noEntries}
 	}
 	index := leader.disk.applied - 1
@@ -266,8 +269,8 @@ func (o *operation) compact() StoreReply {
 		return StoreReply{Outcome: noEntries}
 	}
 	reply := o.send(StoreRequest{Verb: "compact", Region: region, Store: uint64(leader.store),
-		Index: index, Term: term, Wait: adminWait})
-	return o.await(reply, func() bool { return peer.told.First > index })
+		Index: index, Term: term, Timeout: adminTimeout})
+	return o.await(reply, func() bool { return peer.traced.First > index })
 }
 
 // schedule adds an operator to the scheduler, which resends it on each heartbeat from the leader.
@@ -285,10 +288,10 @@ func (o *operation) schedule(verb string, store uint64) StoreReply {
 	}
 	o.cluster.Schedule(verb, o.region, store, peer)
 	return o.await(StoreReply{Outcome: Unknown}, func() bool {
-		region, leader, r := o.cluster.RegionByID(o.region), leaderOf(o.region), replicas[peer]
+		region, leader, r := o.cluster.RegionByID(o.region), findLeader(o.region), replicas[peer]
 		switch verb {
 		case "add":
-			hasLog := r != nil && r.peer != nil && r.peer.told.Commit > 0
+			hasLog := r != nil && r.peer != nil && r.peer.traced.Commit > 0
 			return region != nil && region.Peers[store] == peer && hasLog
 		case "remove":
 			return region != nil && region.Peers[store] != peer
@@ -302,7 +305,7 @@ func (o *operation) await(reply StoreReply, hasEffect func() bool) StoreReply {
 	if reply.Outcome != Done && reply.Outcome != Unknown {
 		return reply
 	}
-	for ; time.Now().Before(o.until); time.Sleep(pollPause) {
+	for ; time.Now().Before(o.deadline); time.Sleep(pollInterval) {
 		if hasEffect() {
 			return StoreReply{Outcome: Done}
 		}

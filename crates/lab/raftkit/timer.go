@@ -8,8 +8,8 @@ import (
 var (
 	// handlers maps the name of each RPC handler to whether it handles vote requests.
 	handlers = map[string]bool{}
-	// openVotes is the set of vote requests currently being handled.
-	openVotes = map[int]bool{}
+	// pendingVoteRequests is the set of vote requests currently being handled.
+	pendingVoteRequests = map[int]bool{}
 	// electionTimers is the set of timers that are reset by messages from a leader.
 	electionTimers = map[string]bool{}
 )
@@ -21,19 +21,19 @@ const framesBelowHandler = 3
 // TimerRestarted is called after a server resets a timer or records the current time. Resets in the
 // vote handler are traced, because a rejected vote request must not reset the election timer.
 func TimerRestarted(to any, timer string) {
-	if isAsking {
+	if isInspecting {
 		return
 	}
 	kitLock.Lock()
 	defer kitLock.Unlock()
-	if len(openVotes) == 0 && electionTimers[timer] {
+	if len(pendingVoteRequests) == 0 && electionTimers[timer] {
 		return
 	}
 	s := servers[addressOf(to)]
 	if s == nil {
 		// Several timers of a server can have the same type.
 		var part string
-		s, part = serverWith(to)
+		s, part = findFieldOwner(to)
 		timer = part + " " + timer
 	}
 	if s == nil || s.layout == nil {
@@ -43,23 +43,24 @@ func TimerRestarted(to any, timer string) {
 	// Skip the outermost frames. A goroutine started by a handler is named after it, and can run
 	// while another request is being handled.
 	for _, pc := range stack[:max(0, runtime.Callers(2, stack[:])-framesBelowHandler)] {
-		code := codeOf(s.home(), pc)
-		isForVote, isHandler := handlers[code.function]
+		code := resolvePC(s.packagePrefix(), pc)
+		isVoteRequest, isHandler := handlers[code.function]
 		switch {
 		case !isHandler:
 			continue
-		case !isForVote:
+		case !isVoteRequest:
 			electionTimers[timer] = true
 		case electionTimers[timer]:
-			line := newLine().number("timer", s.id).number("life", s.life)
+			line := newLine().number("timer", s.id).number("life", s.incarnation)
 			line.text("at", code.line).text("in", code.function).write()
 		}
 		return
 	}
 }
 
-// serverWith returns the server with a field that holds or points to part, and the field's name.
-func serverWith(part any) (owner *Server, name string) {
+// findFieldOwner returns the server with a field that holds or points to part, and the field's
+// name.
+func findFieldOwner(part any) (owner *Server, name string) {
 	goType, address := reflect.TypeOf(part), addressOf(part)
 	for _, s := range running {
 		if s.isKilled || address == nil {

@@ -9,17 +9,18 @@ import (
 
 // findVote finds the vote fields among the mutable fields. The server's name is immutable, so it is
 // looked up among all fields.
-func (l *layout) findVote(changing, every []*field) {
-	l.vote, l.voteTerm = voteName.state(changing, "votedFor"), voteTermName.number(changing)
-	for _, f := range every {
+func (l *layout) findVote(mutable, allFields []*field) {
+	l.vote, l.voteTerm = voteName.findStateField(mutable,
+		"votedFor"), voteTermName.findInteger(mutable)
+	for _, f := range allFields {
 		if l.ownName == nil && f.kind == reflect.String && ownName.matches(f.name) {
 			l.ownName, l.ids = f, map[string]int{}
 		}
 	}
-	for _, f := range changing {
+	for _, f := range mutable {
 		// As in "votedFor struct{ Value int; Valid bool }".
 		isInVote := voteName.matches(strings.TrimSuffix(f.longName(), f.name))
-		isAssigned := slices.Contains(ownersOf(l.goType, f.path), VoteField)
+		isAssigned := slices.Contains(qualifiedFields(l.goType, f.path), VoteField)
 		isNumber := isInteger(f.kind) && (isAssigned || isInVote && !entryTermName.matches(f.name))
 		isName := f.kind == reflect.String && (isAssigned || voteName.matches(f.name))
 		if l.vote == nil && (isNumber || isName && l.ownName != nil) {
@@ -32,14 +33,14 @@ func (l *layout) findVote(changing, every []*field) {
 			l.hasVoted = f
 		}
 		if f.kind == reflect.Map && f.goType.Key().Kind() == reflect.Int &&
-			isInteger(f.goType.Elem().Kind()) && voteName.is.MatchString(f.name) {
+			isInteger(f.goType.Elem().Kind()) && voteName.include.MatchString(f.name) {
 			l.votes = f
 		}
 	}
 }
 
-// beginVote records the initial values of the very first server, which has not voted yet.
-func (l *layout) beginVote(server unsafe.Pointer) {
+// initVote records the initial values of the very first server, which has not voted yet.
+func (l *layout) initVote(server unsafe.Pointer) {
 	if l.vote == nil {
 		l.hasVoted, l.voteTerm = nil, nil
 	} else if l.mayClearVote = l.readVote(server) < 0; l.mayClearVote {
@@ -95,8 +96,8 @@ func (s *Server) checkVoteTerm(term int) {
 	s.voteFields = now
 }
 
-// voteIn returns the server that this one voted for in term, or -1.
-func (l *layout) voteIn(term int, server unsafe.Pointer) int {
+// voteInTerm returns the server that this one voted for in term, or -1.
+func (l *layout) voteInTerm(term int, server unsafe.Pointer) int {
 	if l.vote != nil {
 		if l.hasVoted != nil && l.hasVoted.int(server) == l.notVoted ||
 			l.voteTerm != nil && l.voteTerm.int(server) != term {

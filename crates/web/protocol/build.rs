@@ -3,7 +3,7 @@
 mod source_hash;
 
 fn main() -> std::io::Result<()> {
-    source_hash::set(
+    source_hash::set_env(
         "RAFT_PLAYGROUND_BUILD",
         &["teach/symptoms", "core/types", "web/port", "web/protocol"],
     )

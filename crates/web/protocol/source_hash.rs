@@ -21,16 +21,16 @@ impl Hasher for Fnv {
     }
 }
 
-fn sources(folder: &Path, found: &mut Vec<PathBuf>) -> std::io::Result<()> {
-    for entry in fs::read_dir(folder)? {
+fn collect_sources(dir: &Path, paths: &mut Vec<PathBuf>) -> std::io::Result<()> {
+    for entry in fs::read_dir(dir)? {
         let path = entry?.path();
         if path.is_dir() {
-            sources(&path, found)?;
+            collect_sources(&path, paths)?;
         } else if path
             .extension()
-            .is_some_and(|ending| ending == "rs" || ending == "toml")
+            .is_some_and(|extension| extension == "rs" || extension == "toml")
         {
-            found.push(path);
+            paths.push(path);
         }
     }
     Ok(())
@@ -38,16 +38,16 @@ fn sources(folder: &Path, found: &mut Vec<PathBuf>) -> std::io::Result<()> {
 
 /// Sets the compile-time environment variable `variable` to the source hash of `crates`, which are
 /// paths under `crates/`.
-pub(crate) fn set(variable: &str, crates: &[&str]) -> std::io::Result<()> {
-    let mut found = Vec::new();
+pub(crate) fn set_env(variable: &str, crates: &[&str]) -> std::io::Result<()> {
+    let mut paths = Vec::new();
     for name in crates {
-        let folder = Path::new("../..").join(name);
-        println!("cargo::rerun-if-changed={}", folder.display());
-        sources(&folder, &mut found)?;
+        let dir = Path::new("../..").join(name);
+        println!("cargo::rerun-if-changed={}", dir.display());
+        collect_sources(&dir, &mut paths)?;
     }
-    found.sort();
+    paths.sort();
     let mut hasher = Fnv(0xcbf2_9ce4_8422_2325);
-    for path in found {
+    for path in paths {
         hasher.write(path.to_string_lossy().as_bytes());
         hasher.write(&fs::read(&path)?);
     }

@@ -1,5 +1,5 @@
-// Package raft is a Raft with an RWMutex and conditions. Its log has no empty first place, and its
-// indexes count from 0. The lab's count from 1.
+// Package raft implements Raft with an RWMutex and condition variables. Its log has no dummy entry,
+// and its indexes are zero-based, whereas the lab's start at 1.
 package raft
 
 import (
@@ -27,13 +27,13 @@ type Raft struct {
 	term       int64
 	voteFor    int
 	logs       []*Log
-	discarded  int   // how many entries only the snapshot has
-	lastTerm   int64 // of the last of them
+	discarded  int   // the number of compacted entries
+	lastTerm   int64 // the term of the last compacted entry
 	commitIdx  int
 	appliedIdx int
 	next       []int
 	match      []int
-	sends      int // grows with everything that followers should get
+	sends      int // incremented whenever there is something to send
 	heard      chan bool
 }
 
@@ -89,7 +89,7 @@ func (r *Raft) Kill() {
 	r.canSend.Broadcast()
 }
 
-// size is the number of all entries, also of those.
+// size returns the number of entries, including compacted ones.
 func (r *Raft) size() int { return r.discarded + len(r.logs) }
 
 func (r *Raft) termAt(index int) int64 {
@@ -125,7 +125,7 @@ func (r *Raft) Snapshot(index int, snapshot []byte) {
 	}
 }
 
-// discard forgets the first entries. `count` includes those that are forgotten already.
+// discard compacts the first count entries, including those that are already compacted.
 func (r *Raft) discard(count int) {
 	r.lastTerm = r.termAt(count - 1)
 	r.logs = append([]*Log(nil), r.logs[count-r.discarded:]...)
@@ -158,7 +158,7 @@ func (r *Raft) apply(applyCh chan ApplyMsg) {
 	}
 }
 
-// stepDown follows a newer term.
+// stepDown makes the server a follower in a newer term.
 func (r *Raft) stepDown(term int64) {
 	r.term, r.voteFor, r.state = term, -1, "follower"
 	r.persist(r.persister.ReadSnapshot())

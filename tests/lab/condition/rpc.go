@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-const beat = 110 * time.Millisecond
+const heartbeat = 110 * time.Millisecond
 
 type VoteArgs struct {
 	Term, LastTerm  int64
@@ -34,11 +34,11 @@ func (r *Raft) Vote(args *VoteArgs, reply *VoteReply) {
 	r.voteFor = args.Candidate
 	r.persist(r.persister.ReadSnapshot())
 	reply.Yes = true
-	r.hear()
+	r.resetTimer()
 }
 
-// hear keeps this server from an election.
-func (r *Raft) hear() {
+// resetTimer restarts the election timeout.
+func (r *Raft) resetTimer() {
 	select {
 	case r.heard <- true:
 	default:
@@ -47,7 +47,7 @@ func (r *Raft) hear() {
 
 func (r *Raft) waitForElection() {
 	for {
-		timer := time.NewTimer(3*beat + time.Duration(rand.Int63n(int64(3*beat))))
+		timer := time.NewTimer(3*heartbeat + time.Duration(rand.Int63n(int64(3*heartbeat))))
 		select {
 		case <-r.heard:
 			timer.Stop()
@@ -58,14 +58,14 @@ func (r *Raft) waitForElection() {
 				return
 			}
 			if r.state != "leader" {
-				r.runForLeader()
+				r.startElection()
 			}
 			r.lock.Unlock()
 		}
 	}
 }
 
-func (r *Raft) runForLeader() {
+func (r *Raft) startElection() {
 	r.term++
 	r.voteFor = r.me
 	r.state = "candidate"
@@ -99,7 +99,7 @@ func (r *Raft) runForLeader() {
 	}
 }
 
-// An AppendArgs has either entries or a snapshot. Size is the number of entries before them.
+// AppendArgs carries either entries or a snapshot. Size is the number of entries before them.
 type AppendArgs struct {
 	Term, SizeTerm int64
 	Size, Commit   int
@@ -110,7 +110,7 @@ type AppendArgs struct {
 type AppendReply struct {
 	Term int64
 	Yes  bool
-	Size int // try again from here
+	Size int // where the leader should retry
 }
 
 func (r *Raft) Append(args *AppendArgs, reply *AppendReply) {
@@ -124,7 +124,7 @@ func (r *Raft) Append(args *AppendArgs, reply *AppendReply) {
 		return
 	}
 	r.state = "follower"
-	r.hear()
+	r.resetTimer()
 	switch {
 	case args.Snapshot != nil:
 		r.install(args)
@@ -176,7 +176,7 @@ func (r *Raft) merge(size int, logs []*Log) {
 
 func (r *Raft) sendHeartbeats() {
 	for isKilled := false; !isKilled; {
-		time.Sleep(beat)
+		time.Sleep(heartbeat)
 		r.lock.Lock()
 		if isKilled = r.isKilled; r.state == "leader" {
 			r.notifySenders()

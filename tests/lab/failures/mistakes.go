@@ -2,7 +2,7 @@ package raft
 
 import "time"
 
-// Mistakes that end a run in different ways. A test asks a server for one of them.
+// Bugs that make a run fail in different ways. Each test triggers one of them.
 
 // applyUnderLock sends while it holds the lock, and the receiver needs the lock first.
 func (rf *Raft) applyUnderLock() {
@@ -17,23 +17,23 @@ func (rf *Raft) applyUnderLock() {
 	applied <- rf.commitIndex
 }
 
-// returnLocked has a way out without Unlock.
+// returnLocked can return without unlocking.
 func (rf *Raft) returnLocked() {
-	rf.mu.Lock() // and nobody unlocks
+	rf.mu.Lock() // never unlocked
 	if rf.state == leader {
 		return
 	}
 	rf.mu.Unlock()
 }
 
-// readBeyondLog reads an entry that the log does not have.
+// readBeyondLog indexes past the end of the log.
 func (rf *Raft) readBeyondLog() int {
 	rf.mu.Lock()
 	defer rf.mu.Unlock()
 	return rf.log[len(rf.log)+3].Term
 }
 
-// waitForCommit waits for a command that nobody has given.
+// waitForCommit waits for an index that is never committed.
 func (rf *Raft) waitForCommit() {
 	for !rf.hasCommitted(100) {
 		time.Sleep(50 * time.Millisecond)
@@ -46,7 +46,7 @@ func (rf *Raft) hasCommitted(index int) bool {
 	return rf.commitIndex >= index
 }
 
-// copyLog keeps a copy of the log for each round.
+// copyLog allocates log copies until memory runs out.
 func (rf *Raft) copyLog() {
 	var copies [][]Entry
 	for {
@@ -54,17 +54,17 @@ func (rf *Raft) copyLog() {
 	}
 }
 
-// callItself has no end.
-func (rf *Raft) callItself(depth int) int { return rf.callItself(depth+1) + 1 }
+// recurseForever overflows the stack.
+func (rf *Raft) recurseForever(depth int) int { return rf.recurseForever(depth+1) + 1 }
 
-// spin never lets other goroutines run.
+// spin loops forever without yielding.
 func (rf *Raft) spin() {
 	for rf.me >= 0 {
 	}
 }
 
-// forgetReplies sends the newest entries again and again, whatever a follower answers.
-func (rf *Raft) forgetReplies() {
+// resetNextIndexForever overwrites nextIndex, so the leader never backs up after a rejection.
+func (rf *Raft) resetNextIndexForever() {
 	for !rf.killed() {
 		rf.mu.Lock()
 		for i := range rf.nextIndex {

@@ -2,19 +2,19 @@ package raft
 
 import "testing"
 
-// withLeader gives a leader to a test.
+// withLeader starts a cluster and calls act with its leader.
 func withLeader(t *testing.T, act func(*Raft)) {
 	cfg := makeConfig(t, 3, true, false)
 	defer cfg.cleanup()
 	act(cfg.replicas[cfg.checkOneLeader()].raft)
 }
 
-// Every second test begins with delays, and may then take five minutes. Those that never end have
-// the other places.
+// Every second test first runs with delays, which raises its timeout to five minutes. Tests that
+// never finish are therefore placed in the other positions.
 
 func TestDeadlock3A(t *testing.T) { withLeader(t, (*Raft).applyUnderLock) }
 func TestPanic3A(t *testing.T)    { withLeader(t, func(rf *Raft) { rf.readBeyondLog() }) }
-func TestNoEnd3A(t *testing.T)    { withLeader(t, (*Raft).waitForCommit) }
+func TestTimeout3A(t *testing.T)  { withLeader(t, (*Raft).waitForCommit) }
 func TestMemory3B(t *testing.T)   { withLeader(t, (*Raft).copyLog) }
 
 func TestUnlock3A(t *testing.T) {
@@ -24,7 +24,7 @@ func TestUnlock3A(t *testing.T) {
 	})
 }
 
-// An old leader comes back with entries of its own. The new one sends it the same again and again.
+// An old leader rejoins with conflicting entries, and the new leader keeps resending one request.
 func TestStandstill3B(t *testing.T) {
 	cfg := makeConfig(t, 3, true, false)
 	defer cfg.cleanup()
@@ -37,14 +37,14 @@ func TestStandstill3B(t *testing.T) {
 		cfg.agree(i, 2)
 	}
 	for _, r := range cfg.replicas {
-		go r.raft.forgetReplies()
+		go r.raft.resetNextIndexForever()
 	}
 	cfg.disconnect(cfg.checkOneLeader())
 	cfg.connect(old)
 	cfg.agree(9, 2)
 }
 
-// The kit lets time pass in such a loop, so Go's own limit ends the test.
+// The kit advances the clock in a busy loop, so Go's test timeout ends the test.
 func TestSpin3C(t *testing.T) { withLeader(t, (*Raft).spin) }
 
-func TestRecursion3B(t *testing.T) { withLeader(t, func(rf *Raft) { rf.callItself(0) }) }
+func TestRecursion3B(t *testing.T) { withLeader(t, func(rf *Raft) { rf.recurseForever(0) }) }

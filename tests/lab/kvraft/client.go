@@ -6,7 +6,7 @@ import (
 	"lab/labrpc"
 )
 
-// A Clerk is a client. It asks one server after the other until one answers.
+// A Clerk is a client. It tries each server in turn until one succeeds.
 type Clerk struct {
 	servers []*labrpc.ClientEnd
 	leader  int
@@ -18,16 +18,16 @@ func MakeClerk(servers []*labrpc.ClientEnd) *Clerk {
 	return &Clerk{servers: servers, id: rand.Int63()}
 }
 
-func (ck *Clerk) Get(key string) string    { return ck.ask("Get", key, "") }
-func (ck *Clerk) Put(key, value string)    { ck.ask("Put", key, value) }
-func (ck *Clerk) Append(key, value string) { ck.ask("Append", key, value) }
+func (ck *Clerk) Get(key string) string    { return ck.send("Get", key, "") }
+func (ck *Clerk) Put(key, value string)    { ck.send("Put", key, value) }
+func (ck *Clerk) Append(key, value string) { ck.send("Append", key, value) }
 
-func (ck *Clerk) ask(call, key, value string) string {
+func (ck *Clerk) send(call, key, value string) string {
 	ck.request++
 	args := Args{call, key, value, ck.id, ck.request}
 	for {
 		reply := Reply{}
-		if ck.servers[ck.leader].Call("KVServer.Ask", &args, &reply) && reply.IsDone {
+		if ck.servers[ck.leader].Call("KVServer.Execute", &args, &reply) && reply.IsDone {
 			return reply.Value
 		}
 		ck.leader = (ck.leader + 1) % len(ck.servers)

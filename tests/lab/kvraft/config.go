@@ -10,24 +10,24 @@ import (
 	raft "lab/mutex"
 )
 
-// A config is the cluster of a test: servers, their disks, and the network to them.
+// A config is a test cluster: the servers, their persisters and the network.
 type config struct {
-	t        *testing.T
-	net      *labrpc.Network
-	stateMax int
+	t            *testing.T
+	net          *labrpc.Network
+	maxRaftState int
 
 	mu      sync.Mutex
 	servers []*KVServer // nil after a crash
 	disks   []*raft.Persister
-	ends    [][]string // of each server, to each server
-	part    []int      // which servers can talk: those with the same number
+	ends    [][]string // endpoint names, by sender and receiver
+	part    []int      // the partition of each server
 	clients int
 }
 
-func makeConfig(t *testing.T, servers int, isReliable bool, stateMax int) *config {
-	cfg := &config{t: t, net: labrpc.MakeNetwork(), stateMax: stateMax, part: make([]int, servers),
-		servers: make([]*KVServer, servers), disks: make([]*raft.Persister, servers),
-		ends: make([][]string, servers)}
+func makeConfig(t *testing.T, servers int, isReliable bool, maxRaftState int) *config {
+	cfg := &config{t: t, net: labrpc.MakeNetwork(), maxRaftState: maxRaftState,
+		part: make([]int, servers), servers: make([]*KVServer, servers),
+		disks: make([]*raft.Persister, servers), ends: make([][]string, servers)}
 	cfg.net.Reliable(isReliable)
 	for i := range cfg.disks {
 		cfg.disks[i] = raft.MakePersister()
@@ -44,7 +44,7 @@ func (cfg *config) cleanup() {
 	}
 }
 
-// start gives a server a new life.
+// start starts or restarts a server.
 func (cfg *config) start(i int) {
 	cfg.mu.Lock()
 	defer cfg.mu.Unlock()
@@ -56,7 +56,7 @@ func (cfg *config) start(i int) {
 		cfg.net.Connect(cfg.ends[i][to], to)
 	}
 	cfg.disks[i] = cfg.disks[i].Copy()
-	cfg.servers[i] = StartKVServer(ends, i, cfg.disks[i], cfg.stateMax)
+	cfg.servers[i] = StartKVServer(ends, i, cfg.disks[i], cfg.maxRaftState)
 	server := labrpc.MakeServer()
 	server.AddService(labrpc.MakeService(cfg.servers[i]))
 	server.AddService(labrpc.MakeService(cfg.servers[i].rf))
@@ -64,7 +64,7 @@ func (cfg *config) start(i int) {
 	cfg.connect()
 }
 
-// crash ends a server's life. Its disk stays.
+// crash stops a server and keeps its persisted state.
 func (cfg *config) crash(i int) {
 	cfg.mu.Lock()
 	server := cfg.servers[i]
@@ -77,7 +77,7 @@ func (cfg *config) crash(i int) {
 	}
 }
 
-// split parts the servers. Clients reach all of them.
+// split partitions the servers. Clients can still reach all of them.
 func (cfg *config) split(part ...int) {
 	cfg.mu.Lock()
 	defer cfg.mu.Unlock()

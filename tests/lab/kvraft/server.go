@@ -1,4 +1,4 @@
-// Package kvraft is a key/value service above the Raft of the folder mutex.
+// Package kvraft is a key/value service built on the Raft in ../mutex.
 package kvraft
 
 import (
@@ -11,50 +11,50 @@ import (
 	raft "lab/mutex"
 )
 
-// answerTime is how long a request waits for its place in the log.
-const answerTime = time.Second
+// commitTimeout is how long a request waits for its command to be applied.
+const commitTimeout = time.Second
 
-// Args are the request of a client, and the command in the log.
+// Args is both a client's request and the command stored in the log.
 type Args struct {
 	Call, Key, Value string
 	Client           int64
 	Request          int
 }
 
-// A Reply without IsDone sends the client to another server.
+// A Reply is the result of a request. If IsDone is false, the client tries another server.
 type Reply struct {
 	IsDone bool
 	Value  string
 }
 
-// state is what all servers have in common, and what a snapshot has.
+// state is the replicated state machine, which is also the content of a snapshot.
 type state struct {
 	Values map[string]string
 	Done   map[int64]int // the last request of each client
 }
 
-// A KVServer applies what its Raft commits.
+// A KVServer applies the commands that its Raft commits.
 type KVServer struct {
-	mu       sync.Mutex
-	rf       *raft.Raft
-	disk     *raft.Persister
-	applyCh  chan raft.ApplyMsg
-	stateMax int // Raft's state is cut beyond so many bytes; 0 if never
-	state    state
-	waiting  map[int]chan result // by the index in the log
+	mu           sync.Mutex
+	rf           *raft.Raft
+	disk         *raft.Persister
+	applyCh      chan raft.ApplyMsg
+	maxRaftState int // snapshot threshold in bytes, or 0 to disable snapshots
+	state        state
+	waiting      map[int]chan result // keyed by log index
 }
 
-// A result is what was applied at an index.
+// A result is an applied command and its return value.
 type result struct {
 	args  Args
 	value string
 }
 
-// Ask answers a client once its request is applied.
-func (kv *KVServer) Ask(args *Args, reply *Reply) {
+// Execute proposes a client's request and replies once it is applied.
+func (kv *KVServer) Execute(args *Args, reply *Reply) {
 	kv.mu.Lock()
-	index, _, leads := kv.rf.Start(*args)
-	if !leads {
+	index, _, isLeader := kv.rf.Start(*args)
+	if !isLeader {
 		kv.mu.Unlock()
 		return
 	}
@@ -66,7 +66,7 @@ func (kv *KVServer) Ask(args *Args, reply *Reply) {
 		if got.args == *args {
 			reply.IsDone, reply.Value = true, got.value
 		}
-	case <-time.After(answerTime):
+	case <-time.After(commitTimeout):
 	}
 }
 
@@ -81,7 +81,7 @@ func (kv *KVServer) applier() {
 				delete(kv.waiting, message.CommandIndex)
 				done <- result{args, value}
 			}
-			if kv.stateMax > 0 && kv.disk.RaftStateSize() > kv.stateMax {
+			if kv.maxRaftState > 0 && kv.disk.RaftStateSize() > kv.maxRaftState {
 				kv.rf.Snapshot(message.CommandIndex, kv.snapshot())
 			}
 		}
@@ -123,9 +123,9 @@ func (kv *KVServer) restore(data []byte) {
 func (kv *KVServer) Kill() { kv.rf.Kill() }
 
 func StartKVServer(servers []*labrpc.ClientEnd, me int, disk *raft.Persister,
-	stateMax int) *KVServer {
+	maxRaftState int) *KVServer {
 	gob.Register(Args{})
-	kv := &KVServer{disk: disk, applyCh: make(chan raft.ApplyMsg), stateMax: stateMax,
+	kv := &KVServer{disk: disk, applyCh: make(chan raft.ApplyMsg), maxRaftState: maxRaftState,
 		waiting: map[int]chan result{}}
 	kv.restore(disk.ReadSnapshot())
 	kv.rf = raft.Make(servers, me, disk, kv.applyCh)

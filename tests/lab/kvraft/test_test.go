@@ -8,14 +8,14 @@ import (
 	"time"
 )
 
-const clientTime = 3 * time.Second
+const workloadDuration = 3 * time.Second
 
-// run lets clients append to one key and read it, and calls `disturb` meanwhile. At the end, the
-// key must have everything.
-func (cfg *config) run(clients int, disturb func()) {
+// run has clients append to and read one key while injectFaults runs. At the end, the value must
+// contain each client's last append.
+func (cfg *config) run(clients int, injectFaults func()) {
 	defer cfg.cleanup()
 	counts := make([]int, clients)
-	end := time.Now().Add(clientTime)
+	end := time.Now().Add(workloadDuration)
 	var all sync.WaitGroup
 	for i := range counts {
 		all.Add(1)
@@ -28,40 +28,40 @@ func (cfg *config) run(clients int, disturb func()) {
 			}
 		}(i, cfg.makeClient())
 	}
-	disturb()
+	injectFaults()
 	all.Wait()
 	value := cfg.makeClient().Get("x")
 	for i, count := range counts {
 		if last := fmt.Sprintf("(%d %d)", i, count-1); !strings.Contains(value, last) {
-			cfg.t.Fatalf("%s is missing in %s", last, value)
+			cfg.t.Fatalf("%s is missing from %s", last, value)
 		}
 	}
 }
 
-func nothing() {}
+func noFaults() {}
 
-// restart crashes one server after the other. Each comes back at once.
+// restart crashes and immediately restarts each server in turn.
 func (cfg *config) restart() {
 	for i := range 6 {
-		time.Sleep(clientTime / 7)
+		time.Sleep(workloadDuration / 7)
 		cfg.crash(i % 3)
 		cfg.start(i % 3)
 	}
 }
 
-// partition cuts one server off after the other.
+// partition isolates each server in turn.
 func (cfg *config) partition() {
 	for i := range 6 {
 		part := []int{0, 0, 0}
 		part[i%3] = 1
 		cfg.split(part...)
-		time.Sleep(clientTime / 6)
+		time.Sleep(workloadDuration / 6)
 	}
 	cfg.split(0, 0, 0)
 }
 
-func TestBasic3A(t *testing.T)      { makeConfig(t, 3, true, 0).run(1, nothing) }
-func TestUnreliable3A(t *testing.T) { makeConfig(t, 3, false, 0).run(3, nothing) }
+func TestBasic3A(t *testing.T)      { makeConfig(t, 3, true, 0).run(1, noFaults) }
+func TestUnreliable3A(t *testing.T) { makeConfig(t, 3, false, 0).run(3, noFaults) }
 
 func TestPartitions3A(t *testing.T) {
 	cfg := makeConfig(t, 3, true, 0)

@@ -1,4 +1,4 @@
-// Package labrpc is a network in memory. It has the functions of the course's package of this name
+// Package labrpc is an in-memory network. It implements the subset of the course's labrpc package
 // that Raft and its tests need.
 package labrpc
 
@@ -14,13 +14,13 @@ import (
 	"time"
 )
 
-// A Network connects ends with servers, both by their names.
+// A Network connects named endpoints to named servers.
 type Network struct {
 	mu           sync.Mutex
 	isReliable   bool
 	isReordering bool
-	isEnabled    map[interface{}]bool        // by the end
-	serverOf     map[interface{}]interface{} // by the end
+	isEnabled    map[interface{}]bool        // keyed by endpoint name
+	serverOf     map[interface{}]interface{} // keyed by endpoint name
 	servers      map[interface{}]*Server
 	calls        int64
 }
@@ -59,7 +59,7 @@ func (rn *Network) DeleteServer(name interface{}) {
 	rn.set(func() { delete(rn.servers, name) })
 }
 
-// GetTotalCount tells how many requests were sent.
+// GetTotalCount returns the number of requests sent.
 func (rn *Network) GetTotalCount() int { return int(atomic.LoadInt64(&rn.calls)) }
 
 // A ClientEnd sends requests to one server.
@@ -80,18 +80,18 @@ type replyMsg struct {
 	reply []byte
 }
 
-// Call sends a request and waits for the reply. Without one it returns false, after some time.
+// Call sends a request and waits for the reply. It returns false if no reply arrives.
 func (e *ClientEnd) Call(method string, args, reply interface{}) bool {
 	request := reqMsg{method: method, args: encode(reflect.ValueOf(args))}
 	atomic.AddInt64(&e.network.calls, 1)
-	answer := e.network.deliver(e.name, request)
-	if answer.ok {
-		decode(answer.reply, reply)
+	response := e.network.deliver(e.name, request)
+	if response.ok {
+		decode(response.reply, reply)
 	}
-	return answer.ok
+	return response.ok
 }
 
-// route tells where requests from an end go now; server is nil if they are lost.
+// route returns the server that an endpoint currently reaches, or nil, and the network settings.
 func (rn *Network) route(end interface{}) (server *Server, isReliable, isReordering bool) {
 	rn.mu.Lock()
 	defer rn.mu.Unlock()
@@ -104,32 +104,32 @@ func (rn *Network) route(end interface{}) (server *Server, isReliable, isReorder
 func (rn *Network) deliver(end interface{}, request reqMsg) replyMsg {
 	server, isReliable, _ := rn.route(end)
 	if server == nil {
-		wait(100) // as long as it takes to give up
+		sleepUpTo(100) // simulate a timeout
 		return replyMsg{}
 	}
 	if !isReliable {
-		wait(25)
+		sleepUpTo(25)
 		if rand.Intn(10) == 0 {
 			return replyMsg{}
 		}
 	}
 	reply := server.dispatch(request)
-	// A server that crashed, or was cut off, has not answered.
+	// Drop the reply if the server crashed or was disconnected in the meantime.
 	now, isReliable, isReordering := rn.route(end)
 	if now != server || !isReliable && rand.Intn(10) == 0 {
 		return replyMsg{}
 	}
 	if isReordering && rand.Intn(3) > 0 {
-		wait(200 + rand.Intn(2000))
+		sleepUpTo(200 + rand.Intn(2000))
 	}
 	return reply
 }
 
-func wait(milliseconds int) {
+func sleepUpTo(milliseconds int) {
 	time.Sleep(time.Duration(rand.Intn(milliseconds)) * time.Millisecond)
 }
 
-// A Server has services, by their names.
+// A Server dispatches requests to its services by name.
 type Server struct{ services map[string]*Service }
 
 func MakeServer() *Server { return &Server{map[string]*Service{}} }
@@ -140,12 +140,12 @@ func (rs *Server) dispatch(request reqMsg) replyMsg {
 	dot := strings.LastIndex(request.method, ".")
 	service := rs.services[request.method[:dot]]
 	if service == nil {
-		log.Fatalf("labrpc: there is no service for %s", request.method)
+		log.Fatalf("labrpc: unknown service in %s", request.method)
 	}
 	return service.call(request.method[dot+1:], request.args)
 }
 
-// A Service has the exported methods of one value.
+// A Service exposes the exported methods of a value as RPC handlers.
 type Service struct {
 	name     string
 	receiver reflect.Value

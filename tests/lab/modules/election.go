@@ -6,14 +6,14 @@ import (
 )
 
 const (
-	electionMin = 300 * time.Millisecond
-	lookEvery   = 15 * time.Millisecond
+	minElectionTimeout = 300 * time.Millisecond
+	pollInterval       = 15 * time.Millisecond
 )
 
 type elections struct{ next time.Time }
 
 func (e *elections) postpone() {
-	e.next = time.Now().Add(electionMin + time.Duration(rand.Int63n(int64(electionMin))))
+	e.next = time.Now().Add(minElectionTimeout + time.Duration(rand.Int63n(int64(minElectionTimeout))))
 }
 
 type VoteRequest struct{ Term, Candidate, LastIndex, LastTerm int }
@@ -50,10 +50,10 @@ func (rf *Raft) vote(candidate int) {
 	rf.save()
 }
 
-// watchLeader starts an election when no leader was heard for too long.
+// watchLeader starts an election when the election timeout expires.
 func (rf *Raft) watchLeader() {
 	for !rf.stopped.Load() {
-		time.Sleep(lookEvery)
+		time.Sleep(pollInterval)
 		rf.Lock()
 		if !rf.isLeader() && time.Now().After(rf.elections.next) {
 			rf.campaign()
@@ -69,13 +69,13 @@ func (rf *Raft) campaign() {
 	votes := make(chan bool, len(rf.peers))
 	for i := range rf.peers {
 		if i != rf.me {
-			go func(i int) { votes <- rf.askForVote(i, request) }(i)
+			go func(i int) { votes <- rf.requestVote(i, request) }(i)
 		}
 	}
 	go rf.countVotes(request.Term, votes)
 }
 
-func (rf *Raft) askForVote(from int, request VoteRequest) bool {
+func (rf *Raft) requestVote(from int, request VoteRequest) bool {
 	reply := VoteReply{}
 	if !rf.peers[from].Call("Raft.HandleVote", &request, &reply) {
 		return false
@@ -95,14 +95,14 @@ func (rf *Raft) countVotes(term int, votes chan bool) {
 		if count++; count == len(rf.peers)/2+1 {
 			rf.Lock()
 			if rf.hard.Term == term {
-				rf.lead()
+				rf.becomeLeader()
 			}
 			rf.Unlock()
 		}
 	}
 }
 
-func (rf *Raft) lead() {
+func (rf *Raft) becomeLeader() {
 	rf.leader = rf.me
 	for i := range rf.progress {
 		rf.progress[i].match, rf.progress[i].next = 0, rf.raftLog.lastIndex()+1

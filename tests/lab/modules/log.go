@@ -5,7 +5,7 @@ type logEntry struct {
 	Command     interface{}
 }
 
-// A raftLog has the entries after a snapshot.
+// A raftLog holds the entries that follow the snapshot.
 type raftLog struct {
 	entries                     []logEntry
 	snapshotIndex, snapshotTerm int
@@ -15,10 +15,10 @@ type raftLog struct {
 func (l *raftLog) lastIndex() int { return l.snapshotIndex + len(l.entries) }
 func (l *raftLog) lastTerm() int  { return l.term(l.lastIndex()) }
 
-// after gives all entries after an index.
+// after returns all entries that follow index.
 func (l *raftLog) after(index int) []logEntry { return l.entries[index-l.snapshotIndex:] }
 
-// term gives none for an index that the log does not have.
+// term returns the term of an entry, or none if the log does not contain it.
 func (l *raftLog) term(index int) int {
 	switch {
 	case index == l.snapshotIndex:
@@ -35,7 +35,7 @@ func (l *raftLog) append(term int, command interface{}) int {
 	return index
 }
 
-// merge takes a leader's entries. It cuts the log only at an entry that differs.
+// merge appends a leader's entries. It truncates the log only at a conflicting entry.
 func (l *raftLog) merge(entries []logEntry) (isChanged bool) {
 	for i, entry := range entries {
 		if entry.Index <= l.snapshotIndex || l.term(entry.Index) == entry.Term {
@@ -48,7 +48,7 @@ func (l *raftLog) merge(entries []logEntry) (isChanged bool) {
 	return false
 }
 
-// compact forgets the entries up to an index.
+// compact discards the entries up to and including index.
 func (l *raftLog) compact(index int) bool {
 	if index <= l.snapshotIndex || index > l.lastApplied {
 		return false
@@ -59,7 +59,7 @@ func (l *raftLog) compact(index int) bool {
 	return true
 }
 
-// install replaces the log by a leader's snapshot.
+// install replaces the log with a leader's snapshot.
 func (l *raftLog) install(index, term int) {
 	kept := []logEntry{}
 	if l.term(index) == term {

@@ -1,4 +1,4 @@
-// Package raft is a Raft in several files: a log with its own type, nested structs, and helpers
+// Package raft implements Raft in several files, with a log type, nested structs, and helpers
 // that change the state.
 package raft
 
@@ -12,7 +12,7 @@ import (
 
 const none = -1
 
-// hardState is what a server must not forget.
+// hardState is the state that must survive a restart.
 type hardState struct {
 	Term int
 	Vote int
@@ -89,7 +89,7 @@ func (rf *Raft) Snapshot(index int, data []byte) {
 	}
 }
 
-// observe follows a newer term. It returns false for an old one.
+// observe steps down if term is newer. It returns false if term is stale.
 func (rf *Raft) observe(term int) bool {
 	if term > rf.hard.Term {
 		rf.hard = hardState{Term: term, Vote: none}
@@ -106,9 +106,9 @@ func signal(to chan struct{}) {
 	}
 }
 
-// waitFor waits for a signal, at most for some time.
-func waitFor(from chan struct{}, most time.Duration) {
-	timer := time.NewTimer(most)
+// waitFor waits for a signal or until the timeout expires.
+func waitFor(from chan struct{}, timeout time.Duration) {
+	timer := time.NewTimer(timeout)
 	defer timer.Stop()
 	select {
 	case <-from:

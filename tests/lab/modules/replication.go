@@ -2,7 +2,7 @@ package raft
 
 import "time"
 
-const heartbeat = 90 * time.Millisecond
+const heartbeatInterval = 90 * time.Millisecond
 
 type AppendRequest struct {
 	Term, Leader, Index, LogTerm, Commit int
@@ -72,10 +72,10 @@ func (rf *Raft) wakeAll() {
 	}
 }
 
-// replicate brings one follower up to date, for as long as this server lives.
+// replicate keeps one follower up to date until the server is killed.
 func (rf *Raft) replicate(to int) {
 	for !rf.stopped.Load() {
-		waitFor(rf.progress[to].wake, heartbeat)
+		waitFor(rf.progress[to].wake, heartbeatInterval)
 		rf.Lock()
 		isLeader, next := rf.isLeader(), rf.progress[to].next
 		log, disk := rf.raftLog, rf.disk
@@ -97,7 +97,7 @@ func (rf *Raft) replicate(to int) {
 	}
 }
 
-// send makes one request. If the follower takes it, its log is equal up to the index `match`.
+// send sends one request. If the follower accepts it, the logs are identical up to match.
 func (rf *Raft) send(to int, method string, request interface{}, term, match int) {
 	reply := AppendReply{}
 	if !rf.peers[to].Call(method, request, &reply) {

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// savedState is what a server writes to its disk.
+// savedState is the state that a server persists.
 type savedState struct {
 	Hard                        hardState
 	SnapshotIndex, SnapshotTerm int
@@ -40,7 +40,7 @@ func (rf *Raft) restore() {
 		committed: state.SnapshotIndex, lastApplied: state.SnapshotIndex}
 }
 
-// apply gives the service what is committed, in order.
+// apply delivers committed entries to the service, in order.
 func (rf *Raft) apply(applyCh chan ApplyMsg) {
 	for !rf.stopped.Load() {
 		waitFor(rf.applied, time.Second)

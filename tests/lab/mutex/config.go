@@ -11,7 +11,7 @@ import (
 	"lab/labrpc"
 )
 
-// ApplyMsg is what a server sends to its service: a committed command, or a snapshot.
+// ApplyMsg is a message from a server to its service: a committed command, or a snapshot.
 type ApplyMsg struct {
 	CommandValid bool
 	Command      interface{}
@@ -23,28 +23,28 @@ type ApplyMsg struct {
 	SnapshotIndex int
 }
 
-// snapshotEvery is how many commands lie between two snapshots, in tests with snapshots.
-const snapshotEvery = 10
+// snapshotInterval is the number of commands between snapshots, if they are enabled.
+const snapshotInterval = 10
 
-// A config is the cluster of a test: servers, their disks, and the network between them.
+// A config is a test cluster: the servers, their persisters and the network.
 type config struct {
 	t            *testing.T
 	net          *labrpc.Network
 	hasSnapshots bool
 
-	mu       sync.Mutex
-	replicas []*replica
-	commands map[int]interface{} // by index: what somebody has applied
-	problem  string              // the first one
+	mu         sync.Mutex
+	replicas   []*replica
+	commands   map[int]interface{} // the command applied at each index, by any server
+	firstError string              // the first apply error, or empty
 }
 
-// A replica is a server with its service, in all of its lives.
+// A replica is a server and its service. It persists across restarts.
 type replica struct {
 	raft        *Raft // nil after a crash
 	disk        *Persister
-	ends        []string // to each server
+	ends        []string // endpoint names, one per server
 	isConnected bool
-	applied     []interface{} // by index; the first place is empty
+	applied     []interface{} // by log index; element 0 is unused
 }
 
 func makeConfig(t *testing.T, servers int, isReliable, hasSnapshots bool) *config {
@@ -61,7 +61,7 @@ func makeConfig(t *testing.T, servers int, isReliable, hasSnapshots bool) *confi
 	return cfg
 }
 
-// cleanup ends a test.
+// cleanup stops all servers and reports any apply error.
 func (cfg *config) cleanup() {
 	for i := range cfg.replicas {
 		cfg.crash(i)
@@ -69,16 +69,16 @@ func (cfg *config) cleanup() {
 	cfg.check()
 }
 
-// check fails the test if a service has seen something wrong.
+// check fails the test if a service has reported an apply error.
 func (cfg *config) check() {
 	cfg.mu.Lock()
 	defer cfg.mu.Unlock()
-	if cfg.problem != "" {
-		cfg.t.Fatal(cfg.problem)
+	if cfg.firstError != "" {
+		cfg.t.Fatal(cfg.firstError)
 	}
 }
 
-// start gives a server a new life.
+// start starts or restarts a server.
 func (cfg *config) start(i int) {
 	cfg.crash(i)
 	r := cfg.replicas[i]
@@ -91,7 +91,7 @@ func (cfg *config) start(i int) {
 	}
 	applied := []interface{}{nil}
 	if data := r.disk.ReadSnapshot(); len(data) > 0 {
-		applied = readCommands(data)
+		applied = decodeCommands(data)
 	}
 	applyCh := make(chan ApplyMsg)
 	raft := Make(ends, i, r.disk, applyCh)
@@ -104,7 +104,7 @@ func (cfg *config) start(i int) {
 	cfg.net.AddServer(i, server)
 }
 
-// crash ends a server's life. Its disk stays.
+// crash stops a server and keeps its persisted state.
 func (cfg *config) crash(i int) {
 	cfg.disconnect(i)
 	cfg.net.DeleteServer(i)
@@ -135,7 +135,7 @@ func (cfg *config) setConnected(i int, yes bool) {
 	}
 }
 
-// serve is the service above a server: it applies commands and takes snapshots.
+// serve runs a server's service, which applies commands and takes snapshots.
 func (cfg *config) serve(i int, raft *Raft, applyCh chan ApplyMsg) {
 	for message := range applyCh {
 		if snapshot := cfg.apply(i, raft, message); snapshot != nil {
@@ -144,37 +144,37 @@ func (cfg *config) serve(i int, raft *Raft, applyCh chan ApplyMsg) {
 	}
 }
 
-// apply gives a snapshot if it is time for one.
+// apply checks and records a message. It returns a snapshot if one is due.
 func (cfg *config) apply(i int, raft *Raft, message ApplyMsg) (snapshot []byte) {
 	cfg.mu.Lock()
 	defer cfg.mu.Unlock()
 	r := cfg.replicas[i]
-	if r.raft != raft || cfg.problem != "" {
+	if r.raft != raft || cfg.firstError != "" {
 		return nil
 	}
 	if message.SnapshotValid {
-		r.applied = readCommands(message.Snapshot)
+		r.applied = decodeCommands(message.Snapshot)
 		return nil
 	}
 	index, command := message.CommandIndex, message.Command
 	if index != len(r.applied) {
-		cfg.problem = fmt.Sprintf("server %d applies %d after %d", i, index, len(r.applied)-1)
+		cfg.firstError = fmt.Sprintf("server %d applies %d after %d", i, index, len(r.applied)-1)
 		return nil
 	}
 	if other, isKnown := cfg.commands[index]; isKnown && other != command {
-		cfg.problem = fmt.Sprintf("server %d applies %v at index %d, and another one %v",
+		cfg.firstError = fmt.Sprintf("server %d applies %v at index %d, but another server applied %v",
 			i, command, index, other)
 		return nil
 	}
 	cfg.commands[index] = command
 	r.applied = append(r.applied, command)
-	if cfg.hasSnapshots && index%snapshotEvery == 0 {
-		return writeCommands(r.applied)
+	if cfg.hasSnapshots && index%snapshotInterval == 0 {
+		return encodeCommands(r.applied)
 	}
 	return nil
 }
 
-func writeCommands(commands []interface{}) []byte {
+func encodeCommands(commands []interface{}) []byte {
 	var buffer bytes.Buffer
 	if err := gob.NewEncoder(&buffer).Encode(commands[1:]); err != nil {
 		panic(err)
@@ -182,7 +182,7 @@ func writeCommands(commands []interface{}) []byte {
 	return buffer.Bytes()
 }
 
-func readCommands(data []byte) []interface{} {
+func decodeCommands(data []byte) []interface{} {
 	var commands []interface{}
 	if err := gob.NewDecoder(bytes.NewReader(data)).Decode(&commands); err != nil {
 		panic(err)
@@ -190,7 +190,7 @@ func readCommands(data []byte) []interface{} {
 	return append([]interface{}{nil}, commands...)
 }
 
-// checkOneLeader waits until each term has at most one leader, and the newest has one.
+// checkOneLeader waits for a leader and returns the latest one. It fails if a term has two.
 func (cfg *config) checkOneLeader() int {
 	for try := 0; try < 10; try++ {
 		time.Sleep(500 * time.Millisecond)
@@ -200,9 +200,9 @@ func (cfg *config) checkOneLeader() int {
 			if r.raft == nil || !r.isConnected {
 				continue
 			}
-			if term, leads := r.raft.GetState(); leads {
+			if term, isLeader := r.raft.GetState(); isLeader {
 				if other, isTaken := leaders[term]; isTaken {
-					cfg.t.Fatalf("servers %d and %d both lead in term %d", other, i, term)
+					cfg.t.Fatalf("servers %d and %d are both leaders in term %d", other, i, term)
 				}
 				leaders[term] = i
 				if term > newest {
@@ -214,7 +214,7 @@ func (cfg *config) checkOneLeader() int {
 			return leader
 		}
 	}
-	cfg.t.Fatal("there is no leader after 5 s")
+	cfg.t.Fatal("no leader elected within 5 s")
 	return -1
 }
 
@@ -223,13 +223,13 @@ func (cfg *config) checkNoLeader() {
 		if r.raft == nil || !r.isConnected {
 			continue
 		}
-		if term, leads := r.raft.GetState(); leads {
-			cfg.t.Fatalf("server %d leads in term %d without a majority", i, term)
+		if term, isLeader := r.raft.GetState(); isLeader {
+			cfg.t.Fatalf("server %d is leader in term %d without a majority", i, term)
 		}
 	}
 }
 
-// countApplied tells how many servers have applied an index.
+// countApplied returns the number of servers that have applied index.
 func (cfg *config) countApplied(index int) int {
 	cfg.check()
 	cfg.mu.Lock()
@@ -243,11 +243,11 @@ func (cfg *config) countApplied(index int) int {
 	return count
 }
 
-// propose gives a command to a leader. Without one it returns -1.
+// propose submits a command to a leader and returns its index, or -1 if there is no leader.
 func (cfg *config) propose(command interface{}) int {
 	for _, r := range cfg.replicas {
 		if r.raft != nil && r.isConnected {
-			if index, _, leads := r.raft.Start(command); leads {
+			if index, _, isLeader := r.raft.Start(command); isLeader {
 				return index
 			}
 		}
@@ -255,8 +255,8 @@ func (cfg *config) propose(command interface{}) int {
 	return -1
 }
 
-// agree makes servers apply a command, and gives its index. If a leader loses its place, the next
-// one gets the command, too.
+// agree submits a command, waits until enough servers have applied it, and returns its index. It
+// resubmits the command if the leader changes.
 func (cfg *config) agree(command interface{}, servers int) int {
 	for end := time.Now().Add(10 * time.Second); time.Now().Before(end); {
 		index := cfg.propose(command)
@@ -274,6 +274,6 @@ func (cfg *config) agree(command interface{}, servers int) int {
 		}
 		time.Sleep(50 * time.Millisecond)
 	}
-	cfg.t.Fatalf("%d servers do not agree on %v within 10 s", servers, command)
+	cfg.t.Fatalf("%d servers failed to agree on %v within 10 s", servers, command)
 	return -1
 }

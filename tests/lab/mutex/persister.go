@@ -2,7 +2,7 @@ package raft
 
 import "sync"
 
-// A Persister holds what a server has saved. It outlives the server.
+// A Persister holds a server's persisted state. It outlives the server.
 type Persister struct {
 	mu              sync.Mutex
 	state, snapshot []byte
@@ -10,7 +10,7 @@ type Persister struct {
 
 func MakePersister() *Persister { return &Persister{} }
 
-// Copy gives a server's next life a disk that its last one cannot change.
+// Copy returns a persister for a restarted server, which the old instance cannot modify.
 func (ps *Persister) Copy() *Persister {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()

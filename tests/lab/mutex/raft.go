@@ -1,4 +1,4 @@
-// Package raft is a Raft in one file, with one mutex.
+// Package raft implements Raft in one file, with one mutex.
 package raft
 
 import (
@@ -22,7 +22,7 @@ const (
 	leader
 )
 
-// An Entry is one command of the log.
+// An Entry is a command in the log.
 type Entry struct {
 	Term    int
 	Command interface{}
@@ -89,7 +89,7 @@ func (rf *Raft) readPersist(data []byte) {
 	rf.commitIndex, rf.lastApplied = rf.lastIncludedIndex, rf.lastIncludedIndex
 }
 
-// Snapshot replaces all entries up to an index.
+// Snapshot discards all entries up to and including index.
 func (rf *Raft) Snapshot(index int, snapshot []byte) {
 	rf.mu.Lock()
 	defer rf.mu.Unlock()
@@ -190,7 +190,7 @@ type AppendEntriesArgs struct {
 type AppendEntriesReply struct {
 	Term    int
 	Success bool
-	// NextIndex is where the leader should go on.
+	// NextIndex is the index at which the leader should retry.
 	NextIndex int
 }
 
@@ -322,7 +322,7 @@ func (rf *Raft) sendEntries(i int, args AppendEntriesArgs) {
 	rf.advanceCommit()
 }
 
-// advanceCommit commits what a majority has, if it is an entry of this term.
+// advanceCommit commits the latest entry of the current term that a majority has replicated.
 func (rf *Raft) advanceCommit() {
 	for index := rf.lastIndex(); index > rf.commitIndex; index-- {
 		if rf.entry(index).Term != rf.currentTerm {
@@ -371,7 +371,7 @@ func (rf *Raft) ticker() {
 	}
 }
 
-// applier sends everything in order, and never under the lock: the service may call Snapshot.
+// applier delivers messages in order. It unlocks to send, because the service may call Snapshot.
 func (rf *Raft) applier() {
 	rf.mu.Lock()
 	defer rf.mu.Unlock()

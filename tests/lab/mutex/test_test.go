@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// electionTime is enough for an election, also with split votes.
+// electionTime is long enough for an election, even with split votes.
 const electionTime = 1 * time.Second
 
 func TestInitialElection3A(t *testing.T) {
@@ -17,7 +17,7 @@ func TestInitialElection3A(t *testing.T) {
 	before, _ := cfg.replicas[0].raft.GetState()
 	time.Sleep(2 * electionTime)
 	if after, _ := cfg.replicas[0].raft.GetState(); before != after {
-		t.Errorf("the term grew from %d to %d without a failure", before, after)
+		t.Errorf("term changed from %d to %d without a failure", before, after)
 	}
 	cfg.checkOneLeader()
 }
@@ -65,7 +65,7 @@ func TestBasicAgree3B(t *testing.T) {
 			t.Fatalf("%d servers have applied index %d before any command", count, i)
 		}
 		if index := cfg.agree(100*i, 3); index != i {
-			t.Fatalf("command %d has the index %d", i, index)
+			t.Fatalf("command %d was committed at index %d", i, index)
 		}
 	}
 }
@@ -136,20 +136,20 @@ func TestRejoin3B(t *testing.T) {
 	cfg.agree(4, 3)
 }
 
-// Servers that missed entries come back and ask for votes. Only the fifth one can lead.
+// Servers that missed entries rejoin and request votes. Only the up-to-date server may win.
 func TestShortLogs3B(t *testing.T) {
 	const servers, short = 9, 4
 	cfg := makeConfig(t, servers, true, false)
 	defer cfg.cleanup()
 	for round := 1; round <= 5; round++ {
 		leader := cfg.checkOneLeader()
-		// All others, beginning with those that miss entries.
+		// The followers, starting with those that miss entries.
 		other := func(i int) int { return (leader + 1 + i) % servers }
 		for i := 0; i < short; i++ {
 			cfg.disconnect(other(i))
 		}
 		cfg.agree(10*round, servers-short)
-		time.Sleep(electionTime) // their terms grow
+		time.Sleep(electionTime) // let their terms increase
 		away := []int{leader, other(short), other(short + 1), other(short + 2)}
 		for _, i := range away {
 			cfg.disconnect(i)
@@ -158,7 +158,7 @@ func TestShortLogs3B(t *testing.T) {
 			cfg.connect(other(i))
 		}
 		if next := cfg.checkOneLeader(); next != other(short+3) {
-			t.Fatalf("server %d leads, but does not have all entries", next)
+			t.Fatalf("server %d became leader with an incomplete log", next)
 		}
 		cfg.agree(10*round+1, short+1)
 		for _, i := range away {
@@ -192,7 +192,7 @@ func TestPersist3C(t *testing.T) {
 	cfg.agree(6, 3)
 }
 
-// Leaders crash soon after they got a command, as in figure 8 of the paper.
+// Leaders crash soon after receiving a command, as in Figure 8 of the paper.
 func TestFigure83C(t *testing.T) {
 	cfg := makeConfig(t, 5, true, false)
 	defer cfg.cleanup()
@@ -202,7 +202,7 @@ func TestFigure83C(t *testing.T) {
 		leader := -1
 		for i, r := range cfg.replicas {
 			if r.raft != nil {
-				if _, _, leads := r.raft.Start(round); leads {
+				if _, _, isLeader := r.raft.Start(round); isLeader {
 					leader = i
 				}
 			}
@@ -250,7 +250,7 @@ func TestUnreliableAgree3C(t *testing.T) {
 	cfg.agree(-1, 5)
 }
 
-// Replies are late, and leaders lose their connection until others lead.
+// Replies are delayed, and leaders are disconnected at random.
 func TestFigure8Unreliable3C(t *testing.T) {
 	cfg := makeConfig(t, 5, false, false)
 	defer cfg.cleanup()
@@ -262,7 +262,7 @@ func TestFigure8Unreliable3C(t *testing.T) {
 		}
 		leader := -1
 		for i, r := range cfg.replicas {
-			if _, _, leads := r.raft.Start(round); leads && r.isConnected {
+			if _, _, isLeader := r.raft.Start(round); isLeader && r.isConnected {
 				leader = i
 			}
 		}
@@ -305,25 +305,25 @@ func TestSnapshotInstallCrash3D(t *testing.T) {
 	})
 }
 
-// testSnapshots takes a server away, again and again, until the others need a snapshot to bring it
-// back.
-func testSnapshots(t *testing.T, isReliable bool, away, back func(*config, int)) {
+// testSnapshots repeatedly takes a server down for so long that it needs a snapshot to catch up
+// when it returns.
+func testSnapshots(t *testing.T, isReliable bool, takeDown, bringUp func(*config, int)) {
 	cfg := makeConfig(t, 3, isReliable, true)
 	defer cfg.cleanup()
 	cfg.agree(0, 3)
 	for round := 1; round <= 8; round++ {
 		server, others := (cfg.checkOneLeader()+round%3)%3, 3
-		if back != nil {
-			away(cfg, server)
+		if bringUp != nil {
+			takeDown(cfg, server)
 			others = 2
 		}
-		for i := 0; i < 2*snapshotEvery; i++ {
+		for i := 0; i < 2*snapshotInterval; i++ {
 			cfg.agree(100*round+i, others)
 		}
-		if back != nil {
-			back(cfg, server)
+		if bringUp != nil {
+			bringUp(cfg, server)
 		}
-		// More commands, while a snapshot is on its way.
+		// Submit more commands while the snapshot is in flight.
 		for i := 0; i < 8; i++ {
 			cfg.propose(100*round + 50 + i)
 			time.Sleep(5 * time.Millisecond)
@@ -332,7 +332,7 @@ func testSnapshots(t *testing.T, isReliable bool, away, back func(*config, int))
 	}
 	for i, r := range cfg.replicas {
 		if size := r.disk.RaftStateSize(); size > 2000 {
-			t.Errorf("server %d keeps %d bytes of state in spite of its snapshots", i, size)
+			t.Errorf("server %d still has %d bytes of Raft state despite snapshots", i, size)
 		}
 	}
 }

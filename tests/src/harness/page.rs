@@ -9,9 +9,9 @@ use protocol::{
 };
 use serde::{Serialize, de::DeserializeOwned};
 use serde_json::{Value, json};
-use types::action::{Acted, Action, Misuse, OperationId};
+use types::action::{Action, ActionOutcome, Misuse, OperationId};
 use types::disk::DiskImage;
-use types::frame::{Frame, Life, OperationFrame, OperationState, StoreFrame};
+use types::frame::{Frame, OperationFrame, OperationState, ProcessStatus, StoreFrame};
 use types::id::StoreId;
 use types::raft::Role;
 use types::store::{Command, CommandResult};
@@ -137,8 +137,8 @@ impl Page {
     /// # Errors
     ///
     /// Fails if the action is rejected or the page does not respond.
-    pub async fn act(&self, action: Action) -> Result<Acted> {
-        let outcome: Result<Acted, Misuse> = self.ask("act", &action).await?;
+    pub async fn act(&self, action: Action) -> Result<ActionOutcome> {
+        let outcome: Result<ActionOutcome, Misuse> = self.ask("act", &action).await?;
         outcome.with_context(|| format!("refused: {action:?}"))
     }
 
@@ -180,8 +180,10 @@ impl Page {
     /// Fails if the command is rejected.
     pub async fn submit(&self, command: Command, via: Option<StoreId>) -> Result<OperationId> {
         match self.act(Action::Submit { command, via }).await? {
-            Acted::Submitted(id) => Ok(id),
-            Acted::Done | Acted::ReturnsAs(_) => bail!("a command was done without an operation"),
+            ActionOutcome::Submitted(id) => Ok(id),
+            ActionOutcome::Done | ActionOutcome::StoreAssigned(_) => {
+                bail!("a command was done without an operation")
+            }
         }
     }
 
@@ -472,7 +474,11 @@ impl Page {
     /// # Errors
     ///
     /// Fails on timeout.
-    pub async fn wait_for_state(&self, store: StoreId, wanted: &Life) -> Result<StoreFrame> {
+    pub async fn wait_for_state(
+        &self,
+        store: StoreId,
+        wanted: &ProcessStatus,
+    ) -> Result<StoreFrame> {
         let what = format!("{store} is {wanted:?}");
         self.frame_with(&what, |frame| {
             let found = frame
@@ -493,7 +499,7 @@ impl Page {
         self.frame_with("all stores have flushed the same log", |frame| {
             let leader = followed_leader(frame)?;
             let level = |store: &StoreFrame| {
-                store.life == Life::Up
+                store.life == ProcessStatus::Up
                     && store.last == leader.last
                     && store.flushed == leader.last.index
                     && store.commit == leader.last.index
@@ -507,14 +513,16 @@ impl Page {
 
 /// Returns the running leader with the highest term if a majority of the stores follow it.
 fn followed_leader(frame: &Frame) -> Option<StoreFrame> {
-    let leads = |store: &&StoreFrame| store.role == Role::Leader && store.life == Life::Up;
+    let leads = |store: &&StoreFrame| store.role == Role::Leader && store.life == ProcessStatus::Up;
     let newest = frame
         .stores
         .iter()
         .filter(leads)
         .max_by_key(|store| store.term)?;
     let follows = |store: &&StoreFrame| {
-        store.life == Life::Up && store.term == newest.term && store.leader == Some(newest.id)
+        store.life == ProcessStatus::Up
+            && store.term == newest.term
+            && store.leader == Some(newest.id)
     };
     let followers = frame
         .stores

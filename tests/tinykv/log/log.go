@@ -1,4 +1,4 @@
-// Package log is as much of the course's log as the kit changes.
+// Package log is the subset of the course's log package that the kit instruments.
 package log
 
 import "fmt"

@@ -6,13 +6,13 @@ import (
 	pb "tinykv/proto/pkg/eraftpb"
 )
 
-// A Storage has what a peer finds after a restart.
+// A Storage provides a peer's persisted state.
 type Storage interface {
 	InitialState() (term, vote uint64, entries []pb.Entry)
 	FirstIndex() (uint64, error)
 }
 
-var ErrUnavailable = errors.New("the log has no such entry")
+var ErrUnavailable = errors.New("entry is unavailable")
 
 type RaftLog struct {
 	storage Storage
@@ -47,7 +47,7 @@ func (l *RaftLog) after(index uint64) (all []*pb.Entry) {
 	return all
 }
 
-// accept adds entries, and removes those that contradict them.
+// accept appends entries, truncating the log at the first conflict.
 func (l *RaftLog) accept(entries []*pb.Entry) {
 	for _, entry := range entries {
 		if l.matches(entry.Index, entry.Term) {

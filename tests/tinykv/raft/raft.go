@@ -1,4 +1,4 @@
-// Package raft has the names of the course, for the tests of the kit.
+// Package raft is a minimal Raft with the course's names, used to test the kit.
 package raft
 
 import (
@@ -15,7 +15,7 @@ const (
 	StateLeader
 )
 
-// Progress is what a leader knows of a peer.
+// Progress is the leader's view of a peer's log.
 type Progress struct{ Match, Next uint64 }
 
 const (
@@ -45,12 +45,12 @@ func newRaft(id uint64, peers []uint64, storage Storage) *Raft {
 	for _, peer := range peers {
 		r.Prs[peer] = &Progress{}
 	}
-	r.rest()
+	r.resetElectionTimer()
 	return r
 }
 
-// rest begins to wait for a leader.
-func (r *Raft) rest() {
+// resetElectionTimer restarts the timer with a new random timeout.
+func (r *Raft) resetElectionTimer() {
 	r.elapsed, r.timeout = 0, electionTicks+rand.Intn(electionTicks)
 }
 
@@ -75,7 +75,7 @@ func (r *Raft) becomeFollower(term uint64) {
 func (r *Raft) campaign() {
 	r.Term, r.Vote, r.State = r.Term+1, r.id, StateCandidate
 	r.votes = map[uint64]bool{r.id: true}
-	r.rest()
+	r.resetElectionTimer()
 	last := r.RaftLog.LastIndex()
 	term, _ := r.RaftLog.Term(last)
 	for peer := range r.Prs {
@@ -98,7 +98,7 @@ func (r *Raft) countVotes() {
 	r.propose(nil) // so that entries of older terms commit
 }
 
-// propose adds an entry, and says where. Only a leader does.
+// propose appends an entry and returns its index. It fails unless this peer is the leader.
 func (r *Raft) propose(data []byte) (index uint64, ok bool) {
 	if r.State != StateLeader {
 		return 0, false
@@ -122,7 +122,7 @@ func (r *Raft) broadcast() {
 	}
 }
 
-// commit finds the last entry of this term that most peers have.
+// commit commits the latest entry of the current term that a majority has replicated.
 func (r *Raft) commit() {
 	for index := r.RaftLog.LastIndex(); index > r.RaftLog.committed; index-- {
 		count := 0
@@ -168,29 +168,29 @@ func (r *Raft) Step(m pb.Message) error {
 func (r *Raft) handleRequestVote(m pb.Message) {
 	last := r.RaftLog.LastIndex()
 	term, _ := r.RaftLog.Term(last)
-	isNew := m.LogTerm > term || m.LogTerm == term && m.Index >= last
-	grants := m.Term == r.Term && isNew && (r.Vote == 0 || r.Vote == m.From)
-	if grants {
+	isUpToDate := m.LogTerm > term || m.LogTerm == term && m.Index >= last
+	granted := m.Term == r.Term && isUpToDate && (r.Vote == 0 || r.Vote == m.From)
+	if granted {
 		r.Vote = m.From
-		r.rest()
+		r.resetElectionTimer()
 	}
-	r.send(pb.Message{MsgType: pb.MessageType_MsgRequestVoteResponse, To: m.From, Reject: !grants})
+	r.send(pb.Message{MsgType: pb.MessageType_MsgRequestVoteResponse, To: m.From, Reject: !granted})
 }
 
 func (r *Raft) handleAppend(m pb.Message) {
-	answer := pb.Message{MsgType: pb.MessageType_MsgAppendResponse, To: m.From, Reject: true}
+	response := pb.Message{MsgType: pb.MessageType_MsgAppendResponse, To: m.From, Reject: true}
 	if m.Term == r.Term {
 		r.becomeFollower(m.Term)
-		r.rest()
+		r.resetElectionTimer()
 		if r.RaftLog.matches(m.Index, m.LogTerm) {
 			r.RaftLog.accept(m.Entries)
-			answer.Reject, answer.Index = false, m.Index+uint64(len(m.Entries))
-			if last := min(m.Commit, answer.Index); last > r.RaftLog.committed {
+			response.Reject, response.Index = false, m.Index+uint64(len(m.Entries))
+			if last := min(m.Commit, response.Index); last > r.RaftLog.committed {
 				r.RaftLog.committed = last
 			}
 		}
 	}
-	r.send(answer)
+	r.send(response)
 }
 
 func (r *Raft) handleAppendResponse(m pb.Message) {

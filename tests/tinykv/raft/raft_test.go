@@ -30,6 +30,6 @@ func TestLeaderElection2AA(t *testing.T) {
 		}
 	}
 	if rafts[2].State != StateLeader || rafts[1].Term != 1 || rafts[3].Vote != 2 {
-		t.Fatalf("2 does not lead: %+v", rafts[2])
+		t.Fatalf("peer 2 should be the leader: %+v", rafts[2])
 	}
 }

@@ -6,10 +6,10 @@ import (
 	pb "tinykv/proto/pkg/eraftpb"
 )
 
-// A Ready is what a store must save, send and apply, in this order.
+// A Ready holds the state to persist, the messages to send and the entries to apply, in that order.
 type Ready struct {
 	Term, Vote uint64
-	// Last is the last entry. Later ones on the disk are wrong.
+	// Last is the last log index. Any later entries on disk are stale.
 	Last      uint64
 	Entries   []pb.Entry
 	Messages  []pb.Message
@@ -18,7 +18,7 @@ type Ready struct {
 
 type RawNode struct{ Raft *Raft }
 
-// NewRawNode goes on after the entry that was applied last.
+// NewRawNode creates a node that resumes after the applied index.
 func NewRawNode(id uint64, peers []uint64, storage Storage, applied uint64) *RawNode {
 	node := &RawNode{Raft: newRaft(id, peers, storage)}
 	node.Raft.RaftLog.committed, node.Raft.RaftLog.applied = applied, applied
@@ -33,16 +33,16 @@ func (rn *RawNode) Step(m pb.Message) error { return rn.Raft.Step(m) }
 
 func (rn *RawNode) Propose(data []byte) (index uint64, ok bool) { return rn.Raft.propose(data) }
 
-// SetMembers adds and removes peers until these are the members.
+// SetMembers adds and removes peers so that the configuration equals members.
 func (rn *RawNode) SetMembers(members []uint64) {
-	stays := map[uint64]bool{}
+	isMember := map[uint64]bool{}
 	for _, id := range members {
-		if stays[id] = true; rn.Raft.Prs[id] == nil {
+		if isMember[id] = true; rn.Raft.Prs[id] == nil {
 			rn.Raft.addNode(id)
 		}
 	}
 	for _, id := range nodes(rn.Raft) {
-		if !stays[id] {
+		if !isMember[id] {
 			rn.Raft.removeNode(id)
 		}
 	}

@@ -82,12 +82,12 @@ impl Checker {
             Observation::Fact(fact) => fact.region,
             Observation::Disk(change) => change.region,
             Observation::Sent(message) => message.region,
-            Observation::Progress(told) => told.region,
-            Observation::Down => return self.down(moment, store),
+            Observation::Progress(report) => report.region,
+            Observation::Down => return self.on_down(moment, store),
             Observation::Data(_)
-            | Observation::Asked(_)
-            | Observation::Answered(_)
-            | Observation::Routed(_) => return self.observe_store(moment, store, observation),
+            | Observation::Request(_)
+            | Observation::Reply(_)
+            | Observation::RouteReply(_) => return self.observe_store(moment, store, observation),
         };
         if let Observation::Fact(fact) = observation
             && let FactBody::RegionChanged {
@@ -149,33 +149,33 @@ impl Checker {
         peers: &[ReportedPeer],
     ) -> Result<(), Box<Violation>> {
         if let Some((peer, failure)) = views::find_removed_peer(peers) {
-            return Err(self.without_group(moment, (peer.store, peer.region), failure));
+            return Err(self.store_violation(moment, (peer.store, peer.region), failure));
         }
         let mut newest: SortedMap<RegionId, &ReportedPeer> = SortedMap::new();
-        for seen in peers {
-            let version = |seen: &ReportedPeer| seen.shape.epoch.version;
-            let known = newest.entry(seen.region).or_insert(seen);
-            if version(known) < version(seen) {
-                *known = seen;
+        for reported in peers {
+            let version = |reported: &ReportedPeer| reported.shape.epoch.version;
+            let known = newest.entry(reported.region).or_insert(reported);
+            if version(known) < version(reported) {
+                *known = reported;
             }
         }
-        match views::find_gap(newest.values().map(|seen| &seen.shape)) {
+        match views::find_gap(newest.values().map(|reported| &reported.shape)) {
             None => Ok(()),
             Some(failure) => {
-                Err(self.without_group(moment, (StoreId::ZERO, RegionId::ZERO), failure))
+                Err(self.store_violation(moment, (StoreId::ZERO, RegionId::ZERO), failure))
             }
         }
     }
 
     /// Builds a violation that is not specific to one group.
-    fn without_group(
+    fn store_violation(
         &self,
         moment: Moment,
         (store, region): (StoreId, RegionId),
         failure: FailedCheck,
     ) -> Box<Violation> {
-        let nothing = Group::default();
-        let group = self.groups.get(&region).unwrap_or(&nothing);
+        let empty = Group::default();
+        let group = self.groups.get(&region).unwrap_or(&empty);
         violation(region, group, moment, store, failure)
     }
 
@@ -186,7 +186,8 @@ impl Checker {
         observation: Observation<'_>,
     ) -> Result<(), Box<Violation>> {
         let check_result = self.regions.observe(moment.event, store, observation);
-        check_result.map_err(|failure| self.without_group(moment, (store, RegionId::ZERO), failure))
+        check_result
+            .map_err(|failure| self.store_violation(moment, (store, RegionId::ZERO), failure))
     }
 
     /// Checks that a group has recovered (R17) and left its joint configuration (R13). Call this
@@ -218,7 +219,7 @@ impl Checker {
         counts
     }
 
-    fn down(&mut self, moment: Moment, store: StoreId) -> Result<(), Box<Violation>> {
+    fn on_down(&mut self, moment: Moment, store: StoreId) -> Result<(), Box<Violation>> {
         self.observe_store(moment, store, Observation::Down)?;
         self.booted.remove(&store);
         for (region, group) in self.groups.iter_mut() {
@@ -252,7 +253,7 @@ fn violation(
 mod tests {
     use super::*;
     use crate::test_cluster::{REGION, TestCluster, at, brief, index, peer};
-    use crate::trace::Seen;
+    use crate::trace::TraceEvent;
     use crate::violation::Invariant;
     use types::raft::{EntryKind, RaftFact, Role, RoleReason, Term, TransferEnd};
     use types::view::{Fact, FactBody};
@@ -274,11 +275,11 @@ mod tests {
         let elsewhere = leads(RegionId::new(2));
         cluster
             .observe(2, Observation::Fact(&elsewhere))
-            .expect("a group that never started");
+            .expect("a group that never started is ignored");
         let here = leads(REGION);
         let violation = cluster
             .observe(2, Observation::Fact(&here))
-            .expect_err("1 leads it");
+            .expect_err("peer 1 already leads this term");
         assert_eq!(
             (violation.region, violation.store),
             (REGION, StoreId::new(2))
@@ -288,15 +289,20 @@ mod tests {
     #[test]
     fn violation_includes_trace_and_moment() {
         let mut cluster = TestCluster::settled();
-        let planted = RaftFact::ConflictsDeleted { from: index(2) };
-        let violation = cluster.raft(2, planted).expect_err("it is committed");
+        let invalid = RaftFact::ConflictsDeleted { from: index(2) };
+        let violation = cluster
+            .raft(2, invalid)
+            .expect_err("the entry is committed");
         assert_eq!(violation.moment, cluster.moment());
-        let last = violation.trace.last().expect("there are steps");
+        let last = violation
+            .trace
+            .last()
+            .expect("the trace should not be empty");
         assert_eq!(
             (last.store, last.seen),
-            (StoreId::new(2), Seen::ConflictsDeleted(index(2)))
+            (StoreId::new(2), TraceEvent::ConflictsDeleted(index(2)))
         );
-        let led = Seen::Appended(at(3, 1));
+        let led = TraceEvent::Appended(at(3, 1));
         assert_eq!(
             violation
                 .trace
@@ -313,7 +319,7 @@ mod tests {
         let fact = end.map_or(RaftFact::TransferStarted { to }, |end| {
             RaftFact::TransferEnded { to, end }
         });
-        cluster.raft(1, fact).expect("transfers break nothing");
+        cluster.raft(1, fact).expect("a transfer should pass");
     }
 
     #[test]
@@ -322,13 +328,13 @@ mod tests {
         transfer(&mut cluster, None);
         transfer(&mut cluster, Some(TransferEnd::TimedOut));
         transfer(&mut cluster, None);
-        transfer(&mut cluster, Some(TransferEnd::Cancelled));
+        transfer(&mut cluster, Some(TransferEnd::Canceled));
         transfer(&mut cluster, None);
         transfer(&mut cluster, Some(TransferEnd::Deposed));
         assert_eq!(
             cluster.checker.counts().transfers_completed,
             0,
-            "it has not won yet"
+            "the transferee has not won yet"
         );
         cluster.elect(2, 2, &[1, 3]);
         let counts = cluster.checker.counts();
@@ -386,18 +392,18 @@ mod tests {
         let stuck = cluster
             .checker
             .converged(cluster.moment(), &input)
-            .expect_err("a tail is left");
+            .expect_err("the log has an uncommitted tail");
         assert_eq!(stuck.invariant, Invariant::Liveness);
         let others: Vec<u64> = (1..=3).filter(|id| *id != leader).collect();
         cluster.write(leader, &others, EntryKind::Normal);
         cluster
             .checker
             .converged(cluster.moment(), &input)
-            .expect("all is written");
-        let planted = brief(1, 1, EntryKind::Normal);
+            .expect("group should have converged");
+        let invalid = brief(1, 1, EntryKind::Normal);
         cluster
-            .appended(leader, &[planted], 0)
-            .expect_err("a leader overwrites nothing");
+            .report_append(leader, &[invalid], 0)
+            .expect_err("a leader must not overwrite its log");
     }
 
     #[test]
@@ -407,8 +413,8 @@ mod tests {
         let mut observe = |seq, observation: Observation<'_>| {
             let event = EventId { segment: 1, seq };
             let at = types::time::VirtualTime::new(seq);
-            let judged = checker.observe(Moment { at, event }, store, observation);
-            judged.expect("nothing is wrong");
+            let result = checker.observe(Moment { at, event }, store, observation);
+            result.expect("unexpected violation");
         };
         let fact = |body| Fact {
             cause: EventId::default(),

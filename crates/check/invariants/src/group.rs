@@ -25,7 +25,7 @@ use crate::ledger::Ledger;
 use crate::mirror::LogMirror;
 use crate::observation::{DiskChange, Moment, Observation, ProgressReport};
 use crate::replica::{Replica, Start};
-use crate::trace::{Trace, TraceStep, brief};
+use crate::trace::{Trace, TraceStep, summarize};
 use crate::violation::CheckResult;
 
 /// A leadership transfer in progress.
@@ -78,7 +78,7 @@ impl Group {
     ) -> CheckResult {
         self.counts.observations += 1;
         self.now = moment.at;
-        if let Some(seen) = brief(&observation) {
+        if let Some(seen) = summarize(&observation) {
             self.trace.push(TraceStep {
                 moment,
                 store,
@@ -86,19 +86,19 @@ impl Group {
             });
         }
         match observation {
-            Observation::Fact(fact) => self.fact(store, &fact.body),
-            Observation::Disk(change) => self.disk(store, change),
+            Observation::Fact(fact) => self.on_fact(store, &fact.body),
+            Observation::Disk(change) => self.on_disk_write(store, change),
             Observation::Sent(message) => match message.body.raft() {
-                Some(message) => self.sent(store, message),
+                Some(message) => self.on_sent(store, message),
                 None => Ok(()),
             },
-            Observation::Progress(told) => self.progress(store, &told),
+            Observation::Progress(report) => self.on_progress(store, &report),
             Observation::Data(_)
-            | Observation::Asked(_)
-            | Observation::Answered(_)
-            | Observation::Routed(_) => Ok(()),
+            | Observation::Request(_)
+            | Observation::Reply(_)
+            | Observation::RouteReply(_) => Ok(()),
             Observation::Down => {
-                self.down(store);
+                self.on_down(store);
                 Ok(())
             }
         }
@@ -106,20 +106,20 @@ impl Group {
 
     /// Checks that these stores have recovered after all faults. See [`crate::Checker::converged`].
     pub(crate) fn converged(&self, stores: &[StoreId], written: LogIndex) -> CheckResult {
-        let mut core = Vec::new();
+        let mut replicas = Vec::new();
         for store in stores {
             match self.replicas.get(store) {
-                Some(replica) => core.push(replica),
-                None => liveness::missing(*store, self.replicas.values().next())?,
+                Some(replica) => replicas.push(replica),
+                None => liveness::report_missing(*store, self.replicas.values().next())?,
             }
         }
-        liveness::converged(&core, written, &self.ledger, &self.applied)
+        liveness::check_converged(&replicas, written, &self.ledger, &self.applied)
     }
 
-    fn down(&mut self, store: StoreId) {
+    fn on_down(&mut self, store: StoreId) {
         self.reads.end_lease(store);
         if let Some(replica) = self.replicas.get_mut(&store) {
-            replica.end();
+            replica.on_down();
         }
     }
 
@@ -132,7 +132,7 @@ impl Group {
     }
 
     pub(crate) fn discard_store(&mut self, store: StoreId) {
-        self.down(store);
+        self.on_down(store);
         self.replicas.remove(&store);
     }
 
@@ -157,7 +157,7 @@ impl Group {
 // Disk writes and messages.
 
 impl Group {
-    fn disk(&mut self, store: StoreId, change: &DiskChange) -> CheckResult {
+    fn on_disk_write(&mut self, store: StoreId, change: &DiskChange) -> CheckResult {
         let Some(replica) = self.replicas.get_mut(&store) else {
             return Ok(());
         };
@@ -165,36 +165,36 @@ impl Group {
             return Ok(());
         }
         replica.awaits_creation = false;
-        monotonic::written(replica, change)?;
-        let committed = committed_immutable::durable(replica, &self.ledger);
+        monotonic::check_write(replica, change)?;
+        let committed = committed_immutable::last_durable_commit(replica, &self.ledger);
         if let Some(hard_state) = change.hard_state {
-            one_vote::written(replica, hard_state)?;
+            one_vote::check_write(replica, hard_state)?;
             replica.disk.hard_state = hard_state;
         }
         if let Some(truncated) = change.truncated {
-            replica.disk.log.drop_to(truncated);
+            replica.disk.log.compact_to(truncated);
         }
         if let Some(log) = &change.log {
             let disk = &mut replica.disk.log;
-            log_matching::written(disk, log.from, &log.entries, &mut self.ledger)?;
-            disk.cut(log.from);
+            log_matching::check_write(disk, log.from, &log.entries, &mut self.ledger)?;
+            disk.truncate_from(log.from);
             for &entry in &log.entries {
                 disk.push(entry);
             }
         }
         replica.disk.applied = change.applied.unwrap_or(replica.disk.applied);
-        order::written(replica)?;
-        committed_immutable::kept(replica, committed)?;
-        replica.written();
+        order::check_write(replica)?;
+        committed_immutable::check_retained(replica, committed)?;
+        replica.on_disk_write();
         if let Some(truncated) = change.truncated {
             committed_immutable::check_committed(replica, truncated, &self.ledger)?;
-            self.discard_state();
+            self.discard_compacted();
         }
         Ok(())
     }
 
     /// Discards entries that every peer has compacted, both in memory and on disk.
-    fn discard_state(&mut self) {
+    fn discard_compacted(&mut self) {
         let dropped = |replica: &Replica| {
             let log = replica.log.truncated().index;
             log.min(replica.disk.log.truncated().index)
@@ -205,7 +205,7 @@ impl Group {
         }
     }
 
-    fn sent(&mut self, store: StoreId, message: &Message) -> CheckResult {
+    fn on_sent(&mut self, store: StoreId, message: &Message) -> CheckResult {
         if message.body == MessageBody::TimeoutNow {
             self.reads.end_lease(store);
         }
@@ -215,33 +215,33 @@ impl Group {
         if replica.peer != message.from {
             return Ok(());
         }
-        let leader = self.leaders.of(message.term);
+        let leader = self.leaders.leader_of(message.term);
         let leader = leader.and_then(|store| self.replicas.get(&store));
-        let leader = leader.filter(|leader| leader.leads_in(message.term));
-        persist_first::sent(replica, message, leader)?;
+        let leader = leader.filter(|leader| leader.is_leader_in(message.term));
+        persist_first::check_message(replica, message, leader)?;
         if let MessageBody::Snapshot { snapshot } = &message.body {
             let (last, carried) = (snapshot.last, &snapshot.conf_state);
-            order::snapshot_sent(replica, last.index)?;
+            order::check_snapshot_sent(replica, last.index)?;
             committed_immutable::check_committed(replica, last, &self.ledger)?;
-            membership::snapshot(replica, last.index, carried, &self.memberships)?;
-            log_matching::hashed(last, snapshot.prefix_hash, &mut self.ledger)?;
+            membership::check_snapshot(replica, last.index, carried, &self.memberships)?;
+            log_matching::check_prefix_hash(last, snapshot.prefix_hash, &mut self.ledger)?;
         }
         if let Some(replica) = self.replicas.get_mut(&store) {
-            progress::sent(replica, message);
+            progress::on_sent(replica, message);
         }
         Ok(())
     }
 
-    fn progress(&mut self, store: StoreId, told: &ProgressReport<'_>) -> CheckResult {
+    fn on_progress(&mut self, store: StoreId, report: &ProgressReport<'_>) -> CheckResult {
         match self.replicas.get_mut(&store) {
-            Some(replica) => progress::check_progress(replica, told),
+            Some(replica) => progress::check_progress(replica, report),
             None => Ok(()),
         }
     }
 }
 
 impl Group {
-    fn fact(&mut self, store: StoreId, body: &FactBody) -> CheckResult {
+    fn on_fact(&mut self, store: StoreId, body: &FactBody) -> CheckResult {
         match body {
             FactBody::Started {
                 incarnation,
@@ -251,7 +251,7 @@ impl Group {
                 entries,
                 applied,
                 region: _,
-            } => self.started(
+            } => self.on_start(
                 store,
                 &Start {
                     incarnation: *incarnation,
@@ -264,11 +264,11 @@ impl Group {
             ),
             // A store is ignored until its first start.
             _ if !self.replicas.contains_key(&store) => Ok(()),
-            FactBody::Raft(fact) => self.raft(store, fact),
-            FactBody::Applied { to, data_hash } => self.applied(store, *to, *data_hash),
-            FactBody::Flushed { to } => order::flushed(&self.replicas[&store], *to),
+            FactBody::Raft(fact) => self.on_raft_fact(store, fact),
+            FactBody::Applied { to, data_hash } => self.on_apply(store, *to, *data_hash),
+            FactBody::Flushed { to } => order::check_flush(&self.replicas[&store], *to),
             FactBody::PeerRemoved { .. } => {
-                membership::removed(&self.replicas[&store], &self.memberships)?;
+                membership::check_removal(&self.replicas[&store], &self.memberships)?;
                 self.remove_peer(store);
                 Ok(())
             }
@@ -281,7 +281,7 @@ impl Group {
         }
     }
 
-    fn started(&mut self, store: StoreId, start: &Start<'_>) -> CheckResult {
+    fn on_start(&mut self, store: StoreId, start: &Start<'_>) -> CheckResult {
         let before = self.replicas.get(&store);
         let is_same = |before: &&Replica| before.peer == start.peer && !before.awaits_creation;
         match before.filter(is_same) {
@@ -289,17 +289,17 @@ impl Group {
             Some(before)
                 if before.incarnation == start.incarnation && before.is_uninitialized() =>
             {
-                monotonic::replaced(before, start)?;
+                monotonic::check_replacement(before, start)?;
             }
             Some(before) => {
-                monotonic::restarted(before, start)?;
-                batch_whole::restarted(before, start)?;
+                monotonic::check_restart(before, start)?;
+                batch_whole::check_restart(before, start)?;
                 self.counts.restarts += 1;
             }
             None => {}
         }
-        order::started(start)?;
-        log_matching::started(start, &mut self.ledger)?;
+        order::check_start(start)?;
+        log_matching::check_start(start, &mut self.ledger)?;
         let applied_config = AppliedConfig::new(start, &self.memberships);
         let replica = Replica::start(store, start, applied_config);
         let commit = start.hard_state.commit;
@@ -308,8 +308,8 @@ impl Group {
         self.replicas.insert(store, replica);
         let replica = &self.replicas[&store];
         let newest = self.memberships.newest();
-        quorum_commit::restarted(replica, commit, newest, &self.ledger, self.disks())?;
-        committed_immutable::started(start, &mut self.ledger)?;
+        quorum_commit::check_restart(replica, commit, newest, &self.ledger, self.disks())?;
+        committed_immutable::check_start(start, &mut self.ledger)?;
         if commit > known
             && let Some(term) = start.term(commit)
         {
@@ -322,75 +322,77 @@ impl Group {
         Ok(())
     }
 
-    fn applied(&mut self, store: StoreId, to: LogIndex, data_hash: u64) -> CheckResult {
+    fn on_apply(&mut self, store: StoreId, to: LogIndex, data_hash: u64) -> CheckResult {
         let Some(replica) = self.replicas.get_mut(&store) else {
             return Ok(());
         };
-        monotonic::applied(replica, to)?;
-        order::applied(replica, to)?;
-        self.applied.applied(replica, to, data_hash)?;
-        replica.applied_config.applied(replica.applied);
+        monotonic::check_apply(replica, to)?;
+        order::check_apply(replica, to)?;
+        self.applied.check_apply(replica, to, data_hash)?;
+        replica.applied_config.on_apply(replica.applied);
         replica.applied = to;
         Ok(())
     }
 
-    fn raft(&mut self, store: StoreId, fact: &RaftFact) -> CheckResult {
+    fn on_raft_fact(&mut self, store: StoreId, fact: &RaftFact) -> CheckResult {
         match fact {
-            RaftFact::TermChanged { from, to } => self.term_changed(store, *from, *to),
+            RaftFact::TermChanged { from, to } => self.on_term_change(store, *from, *to),
             RaftFact::RoleChanged {
                 role, leader, term, ..
-            } => self.role_changed(store, *role, *leader, *term),
+            } => self.on_role_change(store, *role, *leader, *term),
             RaftFact::VoteDecided {
                 candidate,
                 verdict: VoteVerdict::Granted,
                 pre_vote: false,
                 ..
-            } => self.voted(store, *candidate),
+            } => self.on_vote(store, *candidate),
             RaftFact::VoteCounted {
                 voter,
                 granted,
                 pre_vote: false,
                 ..
-            } => self.vote_counted(store, *voter, *granted),
+            } => self.on_vote_counted(store, *voter, *granted),
             RaftFact::VoteDecided { .. }
             | RaftFact::VoteCounted { .. }
             | RaftFact::AppendRefused { .. } => Ok(()),
-            RaftFact::ReadAsked { .. } | RaftFact::ReadConfirmed { .. } => self.read(store, fact),
+            RaftFact::ReadAsked { .. } | RaftFact::ReadConfirmed { .. } => {
+                self.on_read(store, fact)
+            }
             RaftFact::TransferStarted { .. } | RaftFact::TransferEnded { .. } => {
-                self.transfer(store, fact);
+                self.on_transfer(store, fact);
                 Ok(())
             }
             RaftFact::Committed {
                 to,
                 prefix_hash,
                 evidence,
-            } => self.committed(store, *to, *prefix_hash, evidence),
+            } => self.on_commit(store, *to, *prefix_hash, evidence),
             RaftFact::Progressed {
                 peer,
                 matched,
                 next,
                 ..
             } => match self.replicas.get_mut(&store) {
-                Some(replica) => progress::learned(replica, *peer, *matched, *next),
+                Some(replica) => progress::on_progress(replica, *peer, *matched, *next),
                 None => Ok(()),
             },
-            RaftFact::ConfChanged { conf_state } => self.conf_changed(store, conf_state),
+            RaftFact::ConfChanged { conf_state } => self.on_conf_change(store, conf_state),
             RaftFact::Appended { .. }
             | RaftFact::ConflictsDeleted { .. }
             | RaftFact::Durable { .. }
             | RaftFact::SnapshotSent { .. }
             | RaftFact::SnapshotRestored { .. }
-            | RaftFact::Compacted { .. } => self.log(store, fact),
+            | RaftFact::Compacted { .. } => self.on_log_fact(store, fact),
         }
     }
 }
 
 impl Group {
-    fn term_changed(&mut self, store: StoreId, from: Term, to: Term) -> CheckResult {
+    fn on_term_change(&mut self, store: StoreId, from: Term, to: Term) -> CheckResult {
         let Some(replica) = self.replicas.get_mut(&store) else {
             return Ok(());
         };
-        monotonic::term_changed(replica, from, to)?;
+        monotonic::check_term_change(replica, from, to)?;
         self.reads.end_lease(store);
         replica.end_term();
         replica.term = to;
@@ -398,7 +400,7 @@ impl Group {
         Ok(())
     }
 
-    fn role_changed(
+    fn on_role_change(
         &mut self,
         store: StoreId,
         role: Role,
@@ -408,29 +410,29 @@ impl Group {
         let Some(replica) = self.replicas.get_mut(&store) else {
             return Ok(());
         };
-        monotonic::role_changed(replica, term)?;
+        monotonic::check_role_change(replica, term)?;
         if term > replica.term {
             replica.term = term;
             replica.vote = None;
         }
-        let is_elected = role == Role::Leader && !replica.leads();
+        let is_elected = role == Role::Leader && !replica.is_leader();
         if matches!(role, Role::PreCandidate | Role::Candidate) && role != replica.role {
             membership::check_candidate(replica)?;
         }
         match role {
             Role::Candidate if replica.role != Role::Candidate => {
-                one_vote::given(replica, replica.peer)?;
+                one_vote::check_vote(replica, replica.peer)?;
                 replica.vote = Some(replica.peer);
                 replica.votes.clear();
                 self.counts.elections += 1;
             }
             Role::Leader if is_elected => {
-                let is_change = self.leaders.elect(store, term)?;
+                let is_change = self.leaders.record_election(store, term)?;
                 self.counts.leader_changes += u64::from(is_change);
-                persist_first::elected(replica, term)?;
-                election_safety::by_majority(replica, term)?;
-                leader_completeness::elected(replica, term, &self.ledger)?;
-                self.reads.elected(replica, term, self.now)?;
+                persist_first::check_election(replica, term)?;
+                election_safety::check_vote_quorum(replica, term)?;
+                leader_completeness::check_election(replica, term, &self.ledger)?;
+                self.reads.check_election(replica, term, self.now)?;
             }
             _ => {}
         }
@@ -442,12 +444,12 @@ impl Group {
         }
         let peer = replica.peer;
         if is_elected {
-            self.elected(peer, term);
+            self.on_elected(peer, term);
         }
         Ok(())
     }
 
-    fn elected(&mut self, peer: PeerId, term: Term) {
+    fn on_elected(&mut self, peer: PeerId, term: Term) {
         self.counts.leaders += 1;
         let is_joint = self.memberships.newest().is_some_and(ConfState::is_joint);
         if is_joint && !self.has_elected_jointly {
@@ -459,30 +461,30 @@ impl Group {
         {
             transfer.is_won = true;
         }
-        self.settle_transfer(peer);
+        self.maybe_complete_transfer(peer);
     }
 
-    fn voted(&mut self, store: StoreId, candidate: PeerId) -> CheckResult {
+    fn on_vote(&mut self, store: StoreId, candidate: PeerId) -> CheckResult {
         let Some(replica) = self.replicas.get_mut(&store) else {
             return Ok(());
         };
-        one_vote::given(replica, candidate)?;
+        one_vote::check_vote(replica, candidate)?;
         replica.vote = Some(candidate);
         Ok(())
     }
 
-    fn vote_counted(&mut self, store: StoreId, voter: PeerId, granted: bool) -> CheckResult {
+    fn on_vote_counted(&mut self, store: StoreId, voter: PeerId, granted: bool) -> CheckResult {
         let Some(replica) = self.replicas.get_mut(&store) else {
             return Ok(());
         };
         if granted && voter == replica.peer {
-            persist_first::own_vote(replica)?;
+            persist_first::check_own_vote(replica)?;
         }
         replica.votes.push((voter, granted));
         Ok(())
     }
 
-    fn conf_changed(&mut self, store: StoreId, conf_state: &ConfState) -> CheckResult {
+    fn on_conf_change(&mut self, store: StoreId, conf_state: &ConfState) -> CheckResult {
         self.reads.end_lease(store);
         let Some(replica) = self.replicas.get_mut(&store) else {
             return Ok(());
@@ -498,7 +500,7 @@ impl Group {
 }
 
 impl Group {
-    fn log(&mut self, store: StoreId, fact: &RaftFact) -> CheckResult {
+    fn on_log_fact(&mut self, store: StoreId, fact: &RaftFact) -> CheckResult {
         let Some(replica) = self.replicas.get_mut(&store) else {
             return Ok(());
         };
@@ -506,26 +508,26 @@ impl Group {
             RaftFact::Appended {
                 entries,
                 prefix_hash,
-            } => self.appended(store, entries, *prefix_hash),
+            } => self.on_append(store, entries, *prefix_hash),
             RaftFact::ConflictsDeleted { from } => {
-                append_only::truncated(replica, *from)?;
-                committed_immutable::truncated(replica, *from, &self.ledger)?;
-                replica.cut(*from);
-                replica.applied_config.truncated(*from);
+                append_only::check_truncate(replica, *from)?;
+                committed_immutable::check_truncate(replica, *from, &self.ledger)?;
+                replica.truncate(*from);
+                replica.applied_config.on_truncate(*from);
                 self.counts.truncations += 1;
                 Ok(())
             }
-            RaftFact::Durable { to } => persist_first::reported_durable(replica, *to),
+            RaftFact::Durable { to } => persist_first::check_durable_report(replica, *to),
             RaftFact::SnapshotSent { last, .. } => {
                 committed_immutable::check_committed(replica, *last, &self.ledger)
             }
             RaftFact::SnapshotRestored { last, prefix_hash } => {
-                self.restored(store, *last, *prefix_hash)
+                self.on_restore(store, *last, *prefix_hash)
             }
             RaftFact::Compacted { to } => {
-                monotonic::compacted(replica, to.index)?;
-                order::compacted(replica, *to)?;
-                replica.log.drop_to(*to);
+                monotonic::check_compaction(replica, to.index)?;
+                order::check_compaction(replica, *to)?;
+                replica.log.compact_to(*to);
                 self.counts.compactions += 1;
                 Ok(())
             }
@@ -533,7 +535,7 @@ impl Group {
         }
     }
 
-    fn appended(
+    fn on_append(
         &mut self,
         store: StoreId,
         entries: &[EntryBrief],
@@ -545,35 +547,35 @@ impl Group {
         let Some(first) = entries.first() else {
             return Ok(());
         };
-        append_only::appended(replica, first.index)?;
-        membership::appended(replica, entries)?;
-        log_matching::appended(replica, entries, &mut self.ledger)?;
+        append_only::check_append(replica, first.index)?;
+        membership::check_append(replica, entries)?;
+        log_matching::check_append(replica, entries, &mut self.ledger)?;
         for &entry in entries {
             replica.log.push(entry);
         }
-        replica.applied_config.appended(entries);
-        log_matching::hashed(replica.log.last(), prefix_hash, &mut self.ledger)
+        replica.applied_config.on_append(entries);
+        log_matching::check_prefix_hash(replica.log.last(), prefix_hash, &mut self.ledger)
     }
 
-    fn restored(&mut self, store: StoreId, last: LogPosition, prefix_hash: u64) -> CheckResult {
+    fn on_restore(&mut self, store: StoreId, last: LogPosition, prefix_hash: u64) -> CheckResult {
         let Some(replica) = self.replicas.get_mut(&store) else {
             return Ok(());
         };
-        append_only::restored(replica, last.index)?;
-        monotonic::restored(replica, last.index)?;
+        append_only::check_restore(replica, last.index)?;
+        monotonic::check_restore(replica, last.index)?;
         committed_immutable::check_committed(replica, last, &self.ledger)?;
-        log_matching::hashed(last, prefix_hash, &mut self.ledger)?;
+        log_matching::check_prefix_hash(last, prefix_hash, &mut self.ledger)?;
         replica.log = crate::mirror::LogMirror::new(last);
         replica.commit = last.index;
         replica.restored = last.index;
         replica
             .applied_config
-            .restored(last.index, &self.memberships);
+            .on_restore(last.index, &self.memberships);
         self.counts.snapshots += 1;
         Ok(())
     }
 
-    fn committed(
+    fn on_commit(
         &mut self,
         store: StoreId,
         to: LogIndex,
@@ -581,36 +583,38 @@ impl Group {
         evidence: &CommitEvidence,
     ) -> CheckResult {
         let replica = &self.replicas[&store];
-        monotonic::committed(replica, to)?;
-        order::committed(replica, to)?;
+        monotonic::check_commit(replica, to)?;
+        order::check_commit(replica, to)?;
         let term = replica.log.term(to);
         let at = term.map(|term| LogPosition { index: to, term });
         match evidence {
             CommitEvidence::Quorum { matched, term, .. } => {
-                current_term::counted(replica, to, *term)?;
-                membership::counted(replica, to, matched)?;
-                persist_first::own_match(replica, matched)?;
-                quorum_commit::counted(replica, to, self.disks())?;
+                current_term::check_quorum_commit(replica, to, *term)?;
+                membership::check_quorum_commit(replica, to, matched)?;
+                persist_first::check_own_match(replica, matched)?;
+                quorum_commit::check_quorum_commit(replica, to, self.disks())?;
                 if let Some(at) = at {
                     let leaders = self.replicas.values();
-                    leader_completeness::committed(leaders, replica.term, at)?;
+                    leader_completeness::check_commit(leaders, replica.term, at)?;
                     self.ledger.commit_in(replica.term, at);
                 }
                 self.counts.commits += 1;
             }
-            CommitEvidence::Leader { .. } => quorum_commit::followed(replica, to, &self.ledger)?,
+            CommitEvidence::Leader { .. } => {
+                quorum_commit::check_follower_commit(replica, to, &self.ledger)?
+            }
             CommitEvidence::Vote { .. } if self.memberships.is_complete() => {
-                quorum_commit::followed(replica, to, &self.ledger)?;
+                quorum_commit::check_follower_commit(replica, to, &self.ledger)?;
             }
             // After a reload, a tombstone may be the only record of an earlier commit.
             CommitEvidence::Vote { .. } | CommitEvidence::Restart => {
                 let newest = self.memberships.newest();
-                quorum_commit::restarted(replica, to, newest, &self.ledger, self.disks())?;
+                quorum_commit::check_restart(replica, to, newest, &self.ledger, self.disks())?;
             }
         }
-        committed_immutable::committed(replica, to, &mut self.ledger)?;
+        committed_immutable::check_commit(replica, to, &mut self.ledger)?;
         if let Some(at) = at {
-            log_matching::hashed(at, prefix_hash, &mut self.ledger)?;
+            log_matching::check_prefix_hash(at, prefix_hash, &mut self.ledger)?;
         }
         if let Some(replica) = self.replicas.get_mut(&store) {
             replica.commit = to;
@@ -620,10 +624,10 @@ impl Group {
 }
 
 impl Group {
-    fn read(&mut self, store: StoreId, fact: &RaftFact) -> CheckResult {
+    fn on_read(&mut self, store: StoreId, fact: &RaftFact) -> CheckResult {
         match fact {
             RaftFact::ReadAsked { from, id, .. } => {
-                self.reads.ask(*from, *id, self.ledger.commit());
+                self.reads.on_request(*from, *id, self.ledger.commit());
                 Ok(())
             }
             RaftFact::ReadConfirmed {
@@ -633,8 +637,8 @@ impl Group {
                 evidence,
             } => {
                 let leader = &self.replicas[&store];
-                self.reads.confirm(leader, (*from, *id), *index)?;
-                reads::evidence(leader, *index, evidence, self.leaders.newest())?;
+                self.reads.check_read_index(leader, (*from, *id), *index)?;
+                reads::check_evidence(leader, *index, evidence, self.leaders.newest())?;
                 match evidence {
                     ReadEvidence::Round { .. } => self.counts.reads_by_round += 1,
                     ReadEvidence::Lease { now_us, until_us } => {
@@ -649,7 +653,7 @@ impl Group {
         }
     }
 
-    fn transfer(&mut self, store: StoreId, fact: &RaftFact) {
+    fn on_transfer(&mut self, store: StoreId, fact: &RaftFact) {
         match fact {
             RaftFact::TransferStarted { to } => {
                 self.reads.end_lease(store);
@@ -665,13 +669,13 @@ impl Group {
                     if let Some(transfer) = self.transfers.get_mut(to) {
                         transfer.is_deposed = true;
                     }
-                    self.settle_transfer(*to);
+                    self.maybe_complete_transfer(*to);
                 }
                 TransferEnd::TimedOut => {
                     self.transfers.remove(to);
                     self.counts.transfers_aborted += 1;
                 }
-                TransferEnd::Cancelled | TransferEnd::Removed => {
+                TransferEnd::Canceled | TransferEnd::Removed => {
                     self.transfers.remove(to);
                     self.counts.transfers_cancelled += 1;
                 }
@@ -682,7 +686,7 @@ impl Group {
 
     /// A transfer is complete when the old leader has stepped down and the transferee has won.
     /// These can be observed in any order.
-    fn settle_transfer(&mut self, to: PeerId) {
+    fn maybe_complete_transfer(&mut self, to: PeerId) {
         let is_complete = |transfer: &Transfer| transfer.is_deposed && transfer.is_won;
         if self.transfers.get(&to).is_some_and(is_complete) {
             self.transfers.remove(&to);

@@ -7,15 +7,15 @@ use types::raft::{EntryKind, LogIndex, LogPosition, Term};
 use types::sorted::SortedMap;
 
 /// Maximum number of terms for which the highest committed position is kept.
-const TRACKED_TERMS_MAX: usize = 4_096;
+const MAX_TRACKED_TERMS: usize = 4_096;
 
 /// What is known about the entry with one index and term.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-struct Known {
+struct KnownEntry {
     term: Term,
     /// The term of the previous entry, and the entry's own kind. `None` if only its position is
     /// known.
-    shape: Option<(Term, EntryKind)>,
+    summary: Option<(Term, EntryKind)>,
     /// The prefix hash up to this entry; zero if unknown.
     prefix_hash: u64,
 }
@@ -24,7 +24,7 @@ struct Known {
 #[derive(Debug, Clone, Default)]
 struct Slot {
     /// The entries that were seen at this index, one for each term. Usually there is only one.
-    known: Vec<Known>,
+    known: Vec<KnownEntry>,
     /// The term of the committed entry.
     committed: Option<Term>,
 }
@@ -78,31 +78,35 @@ impl Ledger {
 
     /// Records an entry whose predecessor has term `before`, and returns whether it is new. Fails
     /// if it differs from the recorded entry.
-    pub(crate) fn enter(
+    pub(crate) fn record_entry(
         &mut self,
         position: LogPosition,
         before: Term,
         kind: EntryKind,
     ) -> Result<bool, Mismatch> {
-        let Some(known) = self.known(position) else {
+        let Some(known) = self.entry_mut(position) else {
             return Ok(false);
         };
-        match known.shape {
-            Some(shape) if shape == (before, kind) => Ok(false),
-            Some(shape) => Err(Mismatch { known: shape }),
+        match known.summary {
+            Some(summary) if summary == (before, kind) => Ok(false),
+            Some(summary) => Err(Mismatch { known: summary }),
             None => {
-                known.shape = Some((before, kind));
+                known.summary = Some((before, kind));
                 Ok(true)
             }
         }
     }
 
     /// Records a prefix hash, ignoring zero. On a mismatch, returns the recorded hash as the error.
-    pub(crate) fn hash(&mut self, position: LogPosition, prefix_hash: u64) -> Result<(), u64> {
+    pub(crate) fn record_hash(
+        &mut self,
+        position: LogPosition,
+        prefix_hash: u64,
+    ) -> Result<(), u64> {
         if prefix_hash == 0 {
             return Ok(());
         }
-        match self.known(position) {
+        match self.entry_mut(position) {
             Some(known) if known.prefix_hash == 0 => {
                 known.prefix_hash = prefix_hash;
                 Ok(())
@@ -136,7 +140,7 @@ impl Ledger {
         if position.index > highest.index {
             *highest = position;
         }
-        if self.by_term.len() > TRACKED_TERMS_MAX {
+        if self.by_term.len() > MAX_TRACKED_TERMS {
             self.by_term.pop_first();
         }
     }
@@ -152,16 +156,16 @@ impl Ledger {
         self.floor = self.floor.max(floor);
     }
 
-    fn known(&mut self, position: LogPosition) -> Option<&mut Known> {
+    fn entry_mut(&mut self, position: LogPosition) -> Option<&mut KnownEntry> {
         if self.is_discarded(position.index) {
             return None;
         }
         let known = &mut self.slots.entry(position.index).or_default().known;
         let found = known.iter().position(|known| known.term == position.term);
         let at = found.unwrap_or_else(|| {
-            known.push(Known {
+            known.push(KnownEntry {
                 term: position.term,
-                shape: None,
+                summary: None,
                 prefix_hash: 0,
             });
             known.len() - 1
@@ -185,10 +189,19 @@ mod tests {
     fn reentered_entry_must_match_first() {
         let mut ledger = Ledger::default();
         let one = Term::new(1);
-        assert_eq!(ledger.enter(at(3, 2), one, EntryKind::Normal), Ok(true));
-        assert_eq!(ledger.enter(at(3, 2), one, EntryKind::Normal), Ok(false));
-        assert_eq!(ledger.enter(at(3, 1), one, EntryKind::NoOp), Ok(true));
-        let other = ledger.enter(at(3, 2), Term::new(2), EntryKind::Normal);
+        assert_eq!(
+            ledger.record_entry(at(3, 2), one, EntryKind::Normal),
+            Ok(true)
+        );
+        assert_eq!(
+            ledger.record_entry(at(3, 2), one, EntryKind::Normal),
+            Ok(false)
+        );
+        assert_eq!(
+            ledger.record_entry(at(3, 1), one, EntryKind::NoOp),
+            Ok(true)
+        );
+        let other = ledger.record_entry(at(3, 2), Term::new(2), EntryKind::Normal);
         let known = (one, EntryKind::Normal);
         assert_eq!(other, Err(Mismatch { known }));
     }
@@ -196,10 +209,10 @@ mod tests {
     #[test]
     fn hash_must_match_first_nonzero_hash() {
         let mut ledger = Ledger::default();
-        assert_eq!(ledger.hash(at(3, 2), 0), Ok(()));
-        assert_eq!(ledger.hash(at(3, 2), 7), Ok(()));
-        assert_eq!(ledger.hash(at(3, 2), 8), Err(7));
-        assert_eq!(ledger.hash(at(3, 3), 8), Ok(()));
+        assert_eq!(ledger.record_hash(at(3, 2), 0), Ok(()));
+        assert_eq!(ledger.record_hash(at(3, 2), 7), Ok(()));
+        assert_eq!(ledger.record_hash(at(3, 2), 8), Err(7));
+        assert_eq!(ledger.record_hash(at(3, 3), 8), Ok(()));
         assert_eq!(ledger.prefix_hash(at(3, 3)), 8);
     }
 
@@ -219,10 +232,14 @@ mod tests {
     #[test]
     fn discarded_entries_are_not_checked() {
         let mut ledger = Ledger::default();
-        ledger.hash(at(1, 1), 5).expect("first");
-        ledger.hash(at(2, 1), 6).expect("first");
+        ledger
+            .record_hash(at(1, 1), 5)
+            .expect("the first hash is accepted");
+        ledger
+            .record_hash(at(2, 1), 6)
+            .expect("the first hash is accepted");
         ledger.discard_below(LogIndex::new(2));
-        assert_eq!(ledger.hash(at(1, 1), 9), Ok(()));
-        assert_eq!(ledger.hash(at(2, 1), 9), Err(6));
+        assert_eq!(ledger.record_hash(at(1, 1), 9), Ok(()));
+        assert_eq!(ledger.record_hash(at(2, 1), 9), Err(6));
     }
 }

@@ -50,9 +50,9 @@ mod violation;
 pub use checker::{Checker, ConvergenceInput};
 pub use counts::Counts;
 pub use observation::{
-    DataChange, DataKey, DiskChange, LogChange, Moment, Observation, PeerOnDisk, ProgressLimits,
-    ProgressReport, ProgressSeen,
+    DataChange, DataKey, DiskChange, FollowerProgress, LogChange, Moment, Observation, PeerOnDisk,
+    ProgressLimits, ProgressReport,
 };
 pub use regions::views::ReportedPeer;
-pub use trace::{Seen, TraceStep};
+pub use trace::{TraceEvent, TraceStep};
 pub use violation::{Invariant, Violation};

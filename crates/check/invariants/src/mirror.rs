@@ -67,16 +67,16 @@ impl LogMirror {
         fits
     }
 
-    pub(crate) fn cut(&mut self, from: LogIndex) {
+    pub(crate) fn truncate_from(&mut self, from: LogIndex) {
         self.entries.truncate(self.offset(from).unwrap_or(0));
     }
 
     /// Compacts the log up to `to`. If the log does not have this entry, a snapshot has replaced
     /// the whole log.
-    pub(crate) fn drop_to(&mut self, to: LogPosition) {
+    pub(crate) fn compact_to(&mut self, to: LogPosition) {
         if self.term(to.index) == Some(to.term) {
-            let gone = self.offset(to.index).map_or(0, |offset| offset + 1);
-            self.entries.drain(..gone);
+            let count = self.offset(to.index).map_or(0, |offset| offset + 1);
+            self.entries.drain(..count);
         } else {
             self.entries.clear();
         }
@@ -146,21 +146,21 @@ mod tests {
     }
 
     #[test]
-    fn drop_to_keeps_suffix_only_if_position_matches() {
+    fn compact_to_keeps_suffix_only_if_position_matches() {
         let mut kept = log(at(0, 0), &[1, 1, 2, 2]);
-        kept.drop_to(at(2, 1));
+        kept.compact_to(at(2, 1));
         assert_eq!((kept.truncated(), kept.last()), (at(2, 1), at(4, 2)));
         let mut replaced = log(at(0, 0), &[1, 1, 2, 2]);
-        replaced.drop_to(at(3, 3));
+        replaced.compact_to(at(3, 3));
         assert_eq!(replaced.last(), at(3, 3));
     }
 
     #[test]
-    fn cut_removes_suffix() {
+    fn truncate_from_removes_suffix() {
         let mut log = log(at(2, 1), &[1, 2, 2]);
-        log.cut(LogIndex::new(4));
+        log.truncate_from(LogIndex::new(4));
         assert_eq!(log.last(), at(3, 1));
-        log.cut(LogIndex::new(1));
+        log.truncate_from(LogIndex::new(1));
         assert_eq!(log.last(), at(2, 1));
         assert_eq!(log.entries().count(), 0);
     }

@@ -24,11 +24,11 @@ pub enum Observation<'a> {
     /// other changes. M10 is checked only if these are reported.
     Data(&'a DataChange),
     /// The store received a client request.
-    Asked(&'a Request),
+    Request(&'a Request),
     /// The store replied to a client. Report this after the facts of the same output.
-    Answered(&'a Reply),
+    Reply(&'a Reply),
     /// The scheduler replied to a client's region lookup.
-    Routed(&'a RouteReply),
+    RouteReply(&'a RouteReply),
     /// The process exited, losing its memory but not its disk.
     Down,
 }
@@ -55,15 +55,15 @@ pub struct DiskChange {
 }
 
 impl DiskChange {
-    /// Whether this transaction created the peer `wanted`. An empty peer with the same ID may
-    /// already have been on disk, so the written region must list peers unless `wanted` is also
+    /// Whether this transaction created the peer `replica`. An empty peer with the same ID may
+    /// already have been on disk, so the written region must list peers unless `replica` is also
     /// empty.
-    pub(crate) fn creates_peer(&self, wanted: &Replica) -> bool {
+    pub(crate) fn creates_peer(&self, replica: &Replica) -> bool {
         match &self.peer {
-            Some(PeerOnDisk::Here { peer, region }) => {
-                *peer == wanted.peer && (wanted.is_uninitialized() || !region.peers.is_empty())
+            Some(PeerOnDisk::Present { peer, region }) => {
+                *peer == replica.peer && (replica.is_uninitialized() || !region.peers.is_empty())
             }
-            Some(PeerOnDisk::Gone { .. }) | None => false,
+            Some(PeerOnDisk::Tombstone { .. }) | None => false,
         }
     }
 }
@@ -71,12 +71,12 @@ impl DiskChange {
 /// A region's peer on disk (TinyKV: `RegionLocalState`).
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum PeerOnDisk {
-    Here {
+    Present {
         peer: PeerId,
         /// The region metadata. Its peer list is empty until the first snapshot arrives.
         region: Region,
     },
-    Gone {
+    Tombstone {
         peer: PeerId,
         /// The region's `conf_ver` when the peer was removed.
         conf_ver: u64,
@@ -111,7 +111,7 @@ pub struct ProgressReport<'a> {
     /// The leader's term. If the store has reported another term, the view is not checked.
     pub term: Term,
     pub limits: ProgressLimits,
-    pub seen: &'a [ProgressSeen],
+    pub seen: &'a [FollowerProgress],
 }
 
 /// Per-follower limits on in-flight appends.
@@ -127,7 +127,7 @@ pub struct ProgressLimits {
 
 /// A leader's view of one follower.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ProgressSeen {
+pub struct FollowerProgress {
     pub peer: PeerId,
     pub matched: LogIndex,
     pub next: LogIndex,

@@ -21,7 +21,7 @@ mod tests {
         ids.iter().copied().map(PeerId::new).collect()
     }
 
-    fn decided(voters: &[u64], outgoing: &[u64], learners: &[u64], has: &[u64]) -> bool {
+    fn forms_quorum(voters: &[u64], outgoing: &[u64], learners: &[u64], has: &[u64]) -> bool {
         let membership = ConfState {
             voters: peers(voters),
             outgoing: peers(outgoing),
@@ -34,17 +34,17 @@ mod tests {
 
     #[test]
     fn quorum_requires_majority_of_both_configs() {
-        assert!(decided(&[1, 2, 3], &[], &[], &[1, 3]));
-        assert!(!decided(&[1, 2, 3], &[], &[], &[1]));
-        assert!(!decided(&[1, 2, 3, 4], &[], &[], &[1, 2]));
-        assert!(!decided(&[1, 2, 3], &[3, 4, 5], &[], &[1, 2]));
-        assert!(decided(&[1, 2, 3], &[3, 4, 5], &[], &[1, 3, 4]));
+        assert!(forms_quorum(&[1, 2, 3], &[], &[], &[1, 3]));
+        assert!(!forms_quorum(&[1, 2, 3], &[], &[], &[1]));
+        assert!(!forms_quorum(&[1, 2, 3, 4], &[], &[], &[1, 2]));
+        assert!(!forms_quorum(&[1, 2, 3], &[3, 4, 5], &[], &[1, 2]));
+        assert!(forms_quorum(&[1, 2, 3], &[3, 4, 5], &[], &[1, 3, 4]));
     }
 
     #[test]
     fn learners_and_empty_config_form_no_quorum() {
-        assert!(!decided(&[1, 2, 3], &[], &[4], &[1, 4]));
-        assert!(!decided(&[], &[], &[], &[]));
-        assert!(!decided(&[], &[], &[1], &[1]));
+        assert!(!forms_quorum(&[1, 2, 3], &[], &[4], &[1, 4]));
+        assert!(!forms_quorum(&[], &[], &[], &[]));
+        assert!(!forms_quorum(&[], &[], &[1], &[1]));
     }
 }

@@ -124,14 +124,14 @@ impl Replica {
     }
 
     /// Truncates the in-memory log, starting at `from`.
-    pub(crate) fn cut(&mut self, from: LogIndex) {
-        self.log.cut(from);
+    pub(crate) fn truncate(&mut self, from: LogIndex) {
+        self.log.truncate_from(from);
         self.cut = Some(self.cut.map_or(from, |cut| cut.min(from)));
     }
 
     /// Called after a disk write. If the logs in memory and on disk have the same last entry, they
     /// are equal (Log Matching).
-    pub(crate) fn written(&mut self) {
+    pub(crate) fn on_disk_write(&mut self) {
         if self.disk.log.last() == self.log.last() {
             self.cut = None;
         }
@@ -142,21 +142,21 @@ impl Replica {
         self.log.last().index == LogIndex::ZERO && self.commit == LogIndex::ZERO
     }
 
-    pub(crate) fn leads(&self) -> bool {
+    pub(crate) fn is_leader(&self) -> bool {
         self.role == Role::Leader
     }
 
     /// Whether the peer has reported that it is the leader of `term`.
-    pub(crate) fn leads_in(&self, term: Term) -> bool {
-        self.leads() && self.term == term
+    pub(crate) fn is_leader_in(&self, term: Term) -> bool {
+        self.is_leader() && self.term == term
     }
 
     /// The applied index, including snapshots.
-    pub(crate) fn reached(&self) -> LogIndex {
+    pub(crate) fn applied_or_restored(&self) -> LogIndex {
         self.applied.max(self.restored)
     }
 
-    pub(crate) fn end(&mut self) {
+    pub(crate) fn on_down(&mut self) {
         self.end_term();
         self.leader = None;
     }

@@ -64,7 +64,7 @@ pub(crate) fn at(index: u64, term: u64) -> LogPosition {
 }
 
 pub(crate) fn voters(ids: &[u64]) -> ConfState {
-    ConfState::of_voters(ids.iter().copied().map(peer).collect())
+    ConfState::from_voters(ids.iter().copied().map(peer).collect())
 }
 
 pub(crate) fn brief(index: u64, term: u64, kind: EntryKind) -> EntryBrief {
@@ -76,8 +76,8 @@ pub(crate) fn brief(index: u64, term: u64, kind: EntryKind) -> EntryBrief {
 }
 
 /// Returns the violated invariant. Panics if there was no violation.
-pub(crate) fn broken(outcome: Outcome) -> Invariant {
-    outcome.expect_err("a violation was planted").invariant
+pub(crate) fn expect_violation(outcome: Outcome) -> Invariant {
+    outcome.expect_err("expected a violation").invariant
 }
 
 fn prefix_hash(log: &[EntryBrief], to: u64) -> u64 {
@@ -92,7 +92,7 @@ fn prefix_hash(log: &[EntryBrief], to: u64) -> u64 {
 
 impl TestCluster {
     /// Starts voters 1 to `peers`, each on the store with the same ID.
-    pub(crate) fn of(peers: u64) -> Self {
+    pub(crate) fn new(peers: u64) -> Self {
         let ids: Vec<u64> = (1..=peers).collect();
         let mut cluster = Self {
             checker: Checker::new(),
@@ -102,7 +102,7 @@ impl TestCluster {
         };
         cluster.checker.bootstrap(REGION, &cluster.conf);
         for id in ids {
-            cluster.start(id).expect("a correct peer");
+            cluster.start(id).expect("unexpected violation");
         }
         cluster
     }
@@ -123,7 +123,7 @@ impl TestCluster {
         }
     }
 
-    pub(crate) fn fact(&mut self, store: u64, body: FactBody) -> Outcome {
+    pub(crate) fn report_fact(&mut self, store: u64, body: FactBody) -> Outcome {
         let fact = Fact {
             cause: EventId::default(),
             waited_for: None,
@@ -134,10 +134,10 @@ impl TestCluster {
     }
 
     pub(crate) fn raft(&mut self, store: u64, fact: RaftFact) -> Outcome {
-        self.fact(store, FactBody::Raft(fact))
+        self.report_fact(store, FactBody::Raft(fact))
     }
 
-    pub(crate) fn disk(&mut self, store: u64, change: DiskChange) -> Outcome {
+    pub(crate) fn report_disk_write(&mut self, store: u64, change: DiskChange) -> Outcome {
         let change = DiskChange {
             region: REGION,
             ..change
@@ -145,7 +145,7 @@ impl TestCluster {
         self.observe(store, Observation::Disk(&change))
     }
 
-    pub(crate) fn sent(&mut self, from: u64, to: u64, in_term: u64, body: MessageBody) -> Outcome {
+    pub(crate) fn send(&mut self, from: u64, to: u64, in_term: u64, body: MessageBody) -> Outcome {
         let address = |id| PeerMeta {
             id: peer(id),
             store: StoreId::new(id),
@@ -166,7 +166,7 @@ impl TestCluster {
         self.observe(from, Observation::Sent(&message))
     }
 
-    pub(crate) fn role(&mut self, store: u64, role: Role, in_term: u64) -> Outcome {
+    pub(crate) fn report_role(&mut self, store: u64, role: Role, in_term: u64) -> Outcome {
         self.raft(
             store,
             RaftFact::RoleChanged {
@@ -178,7 +178,12 @@ impl TestCluster {
         )
     }
 
-    pub(crate) fn appended(&mut self, store: u64, entries: &[EntryBrief], hash: u64) -> Outcome {
+    pub(crate) fn report_append(
+        &mut self,
+        store: u64,
+        entries: &[EntryBrief],
+        hash: u64,
+    ) -> Outcome {
         self.raft(
             store,
             RaftFact::Appended {
@@ -188,17 +193,23 @@ impl TestCluster {
         )
     }
 
-    pub(crate) fn accepted(&mut self, from: u64, to: u64, in_term: u64, upto: u64) -> Outcome {
+    pub(crate) fn send_append_ack(
+        &mut self,
+        from: u64,
+        to: u64,
+        in_term: u64,
+        upto: u64,
+    ) -> Outcome {
         let result = AppendResult::Matched { index: index(upto) };
-        self.sent(from, to, in_term, MessageBody::AppendResponse { result })
+        self.send(from, to, in_term, MessageBody::AppendResponse { result })
     }
 
-    pub(crate) fn granted(&mut self, from: u64, to: u64, in_term: u64) -> Outcome {
+    pub(crate) fn send_vote(&mut self, from: u64, to: u64, in_term: u64) -> Outcome {
         let body = MessageBody::RequestVoteResponse {
             granted: true,
             commit: LogPosition::default(),
         };
-        self.sent(from, to, in_term, body)
+        self.send(from, to, in_term, body)
     }
 }
 
@@ -216,7 +227,7 @@ impl TestCluster {
             .map_or(0, |entry| entry.index.get())
     }
 
-    pub(crate) fn commit_of(&self, id: u64) -> u64 {
+    pub(crate) fn commit_index(&self, id: u64) -> u64 {
         self.peers[&id].hard_state.commit.get()
     }
 
@@ -225,7 +236,7 @@ impl TestCluster {
     }
 
     /// Builds the `Started` fact for a peer from its persisted state.
-    pub(crate) fn started(&mut self, id: u64) -> FactBody {
+    pub(crate) fn started_fact(&mut self, id: u64) -> FactBody {
         let peer_state = self.peer_mut(id);
         peer_state.incarnation += 1;
         let truncated = peer_state.durable_truncated;
@@ -247,23 +258,25 @@ impl TestCluster {
     }
 
     pub(crate) fn start(&mut self, id: u64) -> Outcome {
-        let started = self.started(id);
+        let started = self.started_fact(id);
         let peer_state = self.peer_mut(id);
         peer_state.hard_state = peer_state.durable;
         peer_state.log = peer_state.durable_log.clone();
         peer_state.truncated = peer_state.durable_truncated;
         peer_state.applied = peer_state.truncated.index.get();
-        self.fact(id, started)
+        self.report_fact(id, started)
     }
 
     pub(crate) fn restart(&mut self, id: u64) {
-        self.observe(id, Observation::Down).expect("a correct peer");
-        self.start(id).expect("a correct peer");
+        self.observe(id, Observation::Down)
+            .expect("unexpected violation");
+        self.start(id).expect("unexpected violation");
     }
 
     /// Restarts a peer with its entire in-memory log, including unpersisted entries.
-    pub(crate) fn restart_with_all(&mut self, id: u64) -> Outcome {
-        self.observe(id, Observation::Down).expect("a correct peer");
+    pub(crate) fn restart_with_unpersisted_log(&mut self, id: u64) -> Outcome {
+        self.observe(id, Observation::Down)
+            .expect("unexpected violation");
         let peer_state = self.peer_mut(id);
         peer_state.durable_log = peer_state.log.clone();
         self.start(id)
@@ -277,7 +290,7 @@ impl TestCluster {
             peer_state.hard_state.vote = None;
             let to = term(to);
             self.raft(id, RaftFact::TermChanged { from, to })
-                .expect("a correct peer");
+                .expect("unexpected violation");
         }
     }
 
@@ -285,7 +298,7 @@ impl TestCluster {
     pub(crate) fn persist(&mut self, id: u64) {
         let peer_state = self.peer_mut(id);
         let common = peer_state.log.iter().zip(&peer_state.durable_log);
-        let same = common.take_while(|(one, other)| one == other).count();
+        let same = common.take_while(|(a, other)| a == other).count();
         peer_state.durable = peer_state.hard_state;
         peer_state.durable_log = peer_state.log.clone();
         let change = DiskChange {
@@ -297,20 +310,21 @@ impl TestCluster {
             ..DiskChange::default()
         };
         let to = index(self.last(id));
-        self.disk(id, change).expect("a correct peer");
+        self.report_disk_write(id, change)
+            .expect("unexpected violation");
         self.raft(id, RaftFact::Durable { to })
-            .expect("a correct peer");
+            .expect("unexpected violation");
     }
 
     /// Starts an election and persists the candidate's own vote.
     pub(crate) fn campaign(&mut self, id: u64, in_term: u64) {
         self.enter_term(id, in_term);
         self.peer_mut(id).hard_state.vote = Some(peer(id));
-        self.role(id, Role::Candidate, in_term)
-            .expect("a correct peer");
+        self.report_role(id, Role::Candidate, in_term)
+            .expect("unexpected violation");
         self.persist(id);
-        self.vote_counted(id, id).expect("a correct peer");
-        let last = self.end(id);
+        self.count_vote(id, id).expect("unexpected violation");
+        let last = self.last_position(id);
         let others: Vec<u64> = self
             .peers
             .keys()
@@ -323,11 +337,12 @@ impl TestCluster {
                 transfer: false,
                 commit: LogPosition::default(),
             };
-            self.sent(id, other, in_term, body).expect("a correct peer");
+            self.send(id, other, in_term, body)
+                .expect("unexpected violation");
         }
     }
 
-    pub(crate) fn end(&self, id: u64) -> LogPosition {
+    pub(crate) fn last_position(&self, id: u64) -> LogPosition {
         self.peers[&id]
             .log
             .last()
@@ -337,7 +352,7 @@ impl TestCluster {
             })
     }
 
-    pub(crate) fn vote_counted(&mut self, candidate: u64, voter: u64) -> Outcome {
+    pub(crate) fn count_vote(&mut self, candidate: u64, voter: u64) -> Outcome {
         self.raft(
             candidate,
             RaftFact::VoteCounted {
@@ -352,7 +367,7 @@ impl TestCluster {
         )
     }
 
-    pub(crate) fn voted(&mut self, id: u64, candidate: u64, in_term: u64) -> Outcome {
+    pub(crate) fn report_vote(&mut self, id: u64, candidate: u64, in_term: u64) -> Outcome {
         self.raft(
             id,
             RaftFact::VoteDecided {
@@ -369,17 +384,19 @@ impl TestCluster {
     /// Persists and sends a vote, which the candidate then counts.
     pub(crate) fn grant(&mut self, id: u64, candidate: u64, in_term: u64) {
         self.enter_term(id, in_term);
-        self.voted(id, candidate, in_term).expect("a correct peer");
+        self.report_vote(id, candidate, in_term)
+            .expect("unexpected violation");
         self.peer_mut(id).hard_state.vote = Some(peer(candidate));
         self.persist(id);
-        self.granted(id, candidate, in_term)
-            .expect("a correct peer");
-        self.vote_counted(candidate, id).expect("a correct peer");
+        self.send_vote(id, candidate, in_term)
+            .expect("unexpected violation");
+        self.count_vote(candidate, id)
+            .expect("unexpected violation");
     }
 
     pub(crate) fn win(&mut self, id: u64, in_term: u64) {
-        self.role(id, Role::Leader, in_term)
-            .expect("a correct peer");
+        self.report_role(id, Role::Leader, in_term)
+            .expect("unexpected violation");
     }
 
     pub(crate) fn follow_leader(&mut self, id: u64, leader: u64, in_term: u64) {
@@ -388,9 +405,9 @@ impl TestCluster {
             role: Role::Follower,
             leader: Some(peer(leader)),
             term: term(in_term),
-            reason: RoleReason::LeaderHeard,
+            reason: RoleReason::LeaderContact,
         };
-        self.raft(id, fact).expect("a correct peer");
+        self.raft(id, fact).expect("unexpected violation");
     }
 
     /// Elects a leader with the votes of `others`.
@@ -414,42 +431,43 @@ impl TestCluster {
         );
         self.peer_mut(id).log.push(entry);
         let hash = self.hash(id, entry.index.get());
-        self.appended(id, &[entry], hash).expect("a correct peer");
+        self.report_append(id, &[entry], hash)
+            .expect("unexpected violation");
         entry.index.get()
     }
 
     /// Copies the leader's log to a follower, in memory.
-    pub(crate) fn copy(&mut self, leader: u64, id: u64) {
-        let theirs = self.peers[&leader].log.clone();
+    pub(crate) fn copy_log(&mut self, leader: u64, id: u64) {
+        let leader_log = self.peers[&leader].log.clone();
         let own = &self.peers[&id].log;
         let same = own
             .iter()
-            .zip(&theirs)
-            .take_while(|(one, other)| one == other)
+            .zip(&leader_log)
+            .take_while(|(a, other)| a == other)
             .count();
         if same < own.len() {
             let from = index(same as u64 + 1);
             self.raft(id, RaftFact::ConflictsDeleted { from })
-                .expect("a correct peer");
+                .expect("unexpected violation");
         }
-        self.peer_mut(id).log = theirs.clone();
-        if same < theirs.len() {
-            let hash = self.hash(id, theirs.len() as u64);
-            self.appended(id, &theirs[same..], hash)
-                .expect("a correct peer");
+        self.peer_mut(id).log = leader_log.clone();
+        if same < leader_log.len() {
+            let hash = self.hash(id, leader_log.len() as u64);
+            self.report_append(id, &leader_log[same..], hash)
+                .expect("unexpected violation");
         }
     }
 
     /// Copies the leader's log to a follower's memory and disk. The follower acknowledges it.
     pub(crate) fn replicate(&mut self, leader: u64, id: u64) {
-        self.copy(leader, id);
+        self.copy_log(leader, id);
         self.persist(id);
         let (in_term, last) = (self.peers[&leader].hard_state.term.get(), self.last(id));
-        self.accepted(id, leader, in_term, last)
-            .expect("a correct peer");
+        self.send_append_ack(id, leader, in_term, last)
+            .expect("unexpected violation");
     }
 
-    pub(crate) fn committed(&mut self, id: u64, to: u64, evidence: CommitEvidence) -> Outcome {
+    pub(crate) fn report_commit(&mut self, id: u64, to: u64, evidence: CommitEvidence) -> Outcome {
         let fact = RaftFact::Committed {
             to: index(to),
             prefix_hash: self.hash(id, to),
@@ -459,7 +477,7 @@ impl TestCluster {
     }
 
     /// Reports a quorum commit up to `to`, using the voters' persisted logs as match indexes.
-    pub(crate) fn counted(&mut self, id: u64, to: u64) -> Outcome {
+    pub(crate) fn report_quorum_commit(&mut self, id: u64, to: u64) -> Outcome {
         let both = self.conf.voters.iter().chain(&self.conf.outgoing);
         let mut matched: Vec<(PeerId, LogIndex)> = both
             .map(|peer| {
@@ -474,7 +492,7 @@ impl TestCluster {
         let entry = self.peers[&id].log.get(to as usize - 1);
         let term = entry.map_or(Term::ZERO, |entry| entry.term);
         let joint = None;
-        self.committed(
+        self.report_commit(
             id,
             to,
             CommitEvidence::Quorum {
@@ -487,34 +505,37 @@ impl TestCluster {
 
     pub(crate) fn commit(&mut self, id: u64) {
         let to = self.last(id);
-        self.counted(id, to).expect("a correct peer");
+        self.report_quorum_commit(id, to)
+            .expect("unexpected violation");
         self.peer_mut(id).hard_state.commit = index(to);
     }
 
     /// Reports that a follower learned the commit index `to` from its leader.
-    pub(crate) fn followed(&mut self, id: u64, to: u64) -> Outcome {
+    pub(crate) fn report_follower_commit(&mut self, id: u64, to: u64) -> Outcome {
         let evidence = CommitEvidence::Leader {
             leader_commit: index(to),
             matched: index(to),
         };
-        self.committed(id, to, evidence)
+        self.report_commit(id, to, evidence)
     }
 
-    pub(crate) fn follow(&mut self, id: u64, to: u64) {
-        self.followed(id, to).expect("a correct peer");
+    pub(crate) fn advance_commit(&mut self, id: u64, to: u64) {
+        self.report_follower_commit(id, to)
+            .expect("unexpected violation");
         self.peer_mut(id).hard_state.commit = index(to);
     }
 
-    pub(crate) fn applied(&mut self, id: u64, to: u64, data_hash: u64) -> Outcome {
+    pub(crate) fn report_apply(&mut self, id: u64, to: u64, data_hash: u64) -> Outcome {
         let to = index(to);
-        self.fact(id, FactBody::Applied { to, data_hash })
+        self.report_fact(id, FactBody::Applied { to, data_hash })
     }
 
     /// Applies all committed entries.
     pub(crate) fn apply(&mut self, id: u64) {
-        let to = self.commit_of(id);
+        let to = self.commit_index(id);
         let data_hash = self.hash(id, to) + 1;
-        self.applied(id, to, data_hash).expect("a correct peer");
+        self.report_apply(id, to, data_hash)
+            .expect("unexpected violation");
         self.peer_mut(id).applied = to;
     }
 
@@ -529,22 +550,23 @@ impl TestCluster {
         self.commit(id);
         self.apply(id);
         for &other in others {
-            self.follow(other, to);
+            self.advance_commit(other, to);
             self.apply(other);
         }
         to
     }
 
-    pub(crate) fn conf_changed(&mut self, id: u64, conf_state: &ConfState) -> Outcome {
+    pub(crate) fn report_conf_change(&mut self, id: u64, conf_state: &ConfState) -> Outcome {
         let conf_state = conf_state.clone();
         self.raft(id, RaftFact::ConfChanged { conf_state })
     }
 
     /// Like `write`, but for a membership change.
-    pub(crate) fn change(&mut self, id: u64, others: &[u64], conf: &ConfState) -> u64 {
+    pub(crate) fn change_membership(&mut self, id: u64, others: &[u64], conf: &ConfState) -> u64 {
         let to = self.write(id, others, EntryKind::ConfChange);
         for each in [&[id], others].concat() {
-            self.conf_changed(each, conf).expect("a correct peer");
+            self.report_conf_change(each, conf)
+                .expect("unexpected violation");
         }
         self.conf = conf.clone();
         to
@@ -555,7 +577,7 @@ impl TestCluster {
         let to = self.peers[&id].applied;
         let to = at(to, self.peers[&id].log[to as usize - 1].term.get());
         self.raft(id, RaftFact::Compacted { to })
-            .expect("a correct peer");
+            .expect("unexpected violation");
         let peer_state = self.peer_mut(id);
         (peer_state.truncated, peer_state.durable_truncated) = (to, to);
         let hard_state = peer_state.hard_state;
@@ -566,12 +588,13 @@ impl TestCluster {
             applied: Some(to.index),
             ..DiskChange::default()
         };
-        self.disk(id, change).expect("a correct peer");
+        self.report_disk_write(id, change)
+            .expect("unexpected violation");
     }
 
     /// Returns a three-peer group in which peer 1 leads term 1 and all have applied three entries.
     pub(crate) fn settled() -> Self {
-        let mut cluster = Self::of(3);
+        let mut cluster = Self::new(3);
         cluster.elect(1, 1, &[2, 3]);
         cluster.write(1, &[2, 3], EntryKind::NoOp);
         cluster.write(1, &[2, 3], EntryKind::Normal);

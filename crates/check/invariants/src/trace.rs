@@ -7,41 +7,41 @@ use types::raft::{
 };
 use types::view::FactBody;
 
-pub use types::verdict::{Seen, TraceStep};
+pub use types::verdict::{TraceEvent, TraceStep};
 
 use crate::observation::{DiskChange, Observation};
 
 /// Maximum number of steps included in a violation.
-const TRACE_STEPS_MAX: usize = 200;
+const MAX_TRACE_STEPS: usize = 200;
 
 /// Summarizes an observation, or returns `None` if it would not help to explain a violation.
-pub(crate) fn brief(observation: &Observation<'_>) -> Option<Seen> {
+pub(crate) fn summarize(observation: &Observation<'_>) -> Option<TraceEvent> {
     match observation {
-        Observation::Fact(fact) => of_fact(&fact.body),
-        Observation::Disk(change) => Some(of_disk(change)),
-        Observation::Sent(message) => message.body.raft().map(of_message),
+        Observation::Fact(fact) => summarize_fact(&fact.body),
+        Observation::Disk(change) => Some(summarize_disk_change(change)),
+        Observation::Sent(message) => message.body.raft().map(summarize_message),
         Observation::Progress(_)
         | Observation::Data(_)
-        | Observation::Asked(_)
-        | Observation::Answered(_)
-        | Observation::Routed(_) => None,
-        Observation::Down => Some(Seen::Down),
+        | Observation::Request(_)
+        | Observation::Reply(_)
+        | Observation::RouteReply(_) => None,
+        Observation::Down => Some(TraceEvent::Down),
     }
 }
 
-fn of_disk(change: &DiskChange) -> Seen {
+fn summarize_disk_change(change: &DiskChange) -> TraceEvent {
     let written = change.log.as_ref().map(|log| match log.entries.last() {
         Some(entry) => entry.index,
         None => log.from.prev(),
     });
-    Seen::Disk(
+    TraceEvent::Disk(
         change.hard_state.map(|state| state.term),
         change.hard_state.and_then(|state| state.vote),
         written.or(change.truncated.map(|truncated| truncated.index)),
     )
 }
 
-fn of_message(message: &Message) -> Seen {
+fn summarize_message(message: &Message) -> TraceEvent {
     let index = match &message.body {
         MessageBody::PreVote { last, .. } | MessageBody::RequestVote { last, .. } => last.index,
         MessageBody::Append { prev, entries, .. } => prev.index.plus(entries.len() as u64),
@@ -61,10 +61,10 @@ fn of_message(message: &Message) -> Seen {
         | MessageBody::TransferLeader { .. }
         | MessageBody::ReadIndex { .. } => LogIndex::ZERO,
     };
-    Seen::Sent(message.body.kind(), message.to, message.term, index)
+    TraceEvent::Sent(message.body.kind(), message.to, message.term, index)
 }
 
-fn of_fact(body: &FactBody) -> Option<Seen> {
+fn summarize_fact(body: &FactBody) -> Option<TraceEvent> {
     let seen = match body {
         FactBody::Started {
             hard_state,
@@ -76,20 +76,20 @@ fn of_fact(body: &FactBody) -> Option<Seen> {
                 index: entry.index,
                 term: entry.term,
             });
-            Seen::Started(hard_state.term, last)
+            TraceEvent::Started(hard_state.term, last)
         }
-        FactBody::Raft(fact) => return of_raft(fact),
-        FactBody::Applied { to, .. } => Seen::Applied(*to),
-        FactBody::Flushed { to } => Seen::Flushed(*to),
+        FactBody::Raft(fact) => return summarize_raft_fact(fact),
+        FactBody::Applied { to, .. } => TraceEvent::Applied(*to),
+        FactBody::Flushed { to } => TraceEvent::Flushed(*to),
         _ => return None,
     };
     Some(seen)
 }
 
-fn of_raft(fact: &RaftFact) -> Option<Seen> {
+fn summarize_raft_fact(fact: &RaftFact) -> Option<TraceEvent> {
     Some(match fact {
-        RaftFact::TermChanged { to, .. } => Seen::Term(*to),
-        RaftFact::RoleChanged { role, term, .. } => Seen::Role(*role, *term),
+        RaftFact::TermChanged { to, .. } => TraceEvent::Term(*to),
+        RaftFact::RoleChanged { role, term, .. } => TraceEvent::Role(*role, *term),
         RaftFact::VoteDecided { pre_vote: true, .. } | RaftFact::AppendRefused { .. } => {
             return None;
         }
@@ -99,39 +99,39 @@ fn of_raft(fact: &RaftFact) -> Option<Seen> {
             verdict,
             ..
         } => match verdict {
-            VoteVerdict::Granted => Seen::Voted(*candidate, *term),
-            _ => Seen::Refused(*candidate, *term),
+            VoteVerdict::Granted => TraceEvent::Voted(*candidate, *term),
+            _ => TraceEvent::Refused(*candidate, *term),
         },
-        RaftFact::VoteCounted { voter, granted, .. } => Seen::Counted(*voter, *granted),
+        RaftFact::VoteCounted { voter, granted, .. } => TraceEvent::Counted(*voter, *granted),
         RaftFact::Appended { entries, .. } => {
             let last = entries.last()?;
-            Seen::Appended(LogPosition {
+            TraceEvent::Appended(LogPosition {
                 index: last.index,
                 term: last.term,
             })
         }
-        RaftFact::ConflictsDeleted { from } => Seen::ConflictsDeleted(*from),
-        RaftFact::Durable { to } => Seen::Durable(*to),
-        RaftFact::Committed { to, .. } => Seen::Committed(*to),
+        RaftFact::ConflictsDeleted { from } => TraceEvent::ConflictsDeleted(*from),
+        RaftFact::Durable { to } => TraceEvent::Durable(*to),
+        RaftFact::Committed { to, .. } => TraceEvent::Committed(*to),
         RaftFact::Progressed {
             peer,
             matched,
             next,
             ..
-        } => Seen::Progressed(*peer, *matched, *next),
+        } => TraceEvent::Progressed(*peer, *matched, *next),
         RaftFact::ConfChanged { conf_state } => {
             let voters = u32::try_from(conf_state.voters.len()).unwrap_or(u32::MAX);
-            Seen::Membership(voters, conf_state.is_joint())
+            TraceEvent::Membership(voters, conf_state.is_joint())
         }
-        RaftFact::SnapshotSent { to, last } => Seen::SnapshotMade(*to, *last),
-        RaftFact::SnapshotRestored { last, .. } => Seen::SnapshotRestored(*last),
-        RaftFact::Compacted { to } => Seen::Compacted(*to),
-        RaftFact::TransferStarted { to } => Seen::TransferStarted(*to),
-        RaftFact::TransferEnded { to, .. } => Seen::TransferEnded(*to),
-        RaftFact::ReadAsked { from, id, .. } => Seen::ReadAsked(*from, *id),
+        RaftFact::SnapshotSent { to, last } => TraceEvent::SnapshotMade(*to, *last),
+        RaftFact::SnapshotRestored { last, .. } => TraceEvent::SnapshotRestored(*last),
+        RaftFact::Compacted { to } => TraceEvent::Compacted(*to),
+        RaftFact::TransferStarted { to } => TraceEvent::TransferStarted(*to),
+        RaftFact::TransferEnded { to, .. } => TraceEvent::TransferEnded(*to),
+        RaftFact::ReadAsked { from, id, .. } => TraceEvent::ReadAsked(*from, *id),
         RaftFact::ReadConfirmed {
             from, id, index, ..
-        } => Seen::ReadConfirmed(*from, *id, *index),
+        } => TraceEvent::ReadConfirmed(*from, *id, *index),
     })
 }
 
@@ -143,7 +143,7 @@ pub(crate) struct Trace {
 
 impl Trace {
     pub(crate) fn push(&mut self, step: TraceStep) {
-        if self.steps.len() == TRACE_STEPS_MAX {
+        if self.steps.len() == MAX_TRACE_STEPS {
             self.steps.pop_front();
         }
         self.steps.push_back(step);
@@ -162,15 +162,15 @@ mod tests {
     #[test]
     fn trace_keeps_only_latest_steps() {
         let mut trace = Trace::default();
-        for index in 0..TRACE_STEPS_MAX as u64 + 5 {
+        for index in 0..MAX_TRACE_STEPS as u64 + 5 {
             trace.push(TraceStep {
                 moment: Moment::default(),
                 store: StoreId::new(1),
-                seen: Seen::Applied(LogIndex::new(index)),
+                seen: TraceEvent::Applied(LogIndex::new(index)),
             });
         }
         let steps = trace.steps();
-        assert_eq!(steps.len(), TRACE_STEPS_MAX);
-        assert_eq!(steps[0].seen, Seen::Applied(LogIndex::new(5)));
+        assert_eq!(steps.len(), MAX_TRACE_STEPS);
+        assert_eq!(steps[0].seen, TraceEvent::Applied(LogIndex::new(5)));
     }
 }

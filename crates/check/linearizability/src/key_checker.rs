@@ -2,7 +2,7 @@
 
 use crate::operation::History;
 use crate::problem::Problem;
-use crate::search::{Found, Partial, search};
+use crate::search::{Partial, SearchResult, search};
 use crate::verdict::{Budget, Report, Verdict};
 
 /// The resources used so far.
@@ -11,7 +11,7 @@ pub(crate) struct Usage {
     /// Total steps across all searches.
     pub(crate) steps: u64,
     /// Peak number of configurations cached by a single search.
-    pub(crate) remembered: usize,
+    pub(crate) cache_size: usize,
 }
 
 impl Usage {
@@ -19,7 +19,7 @@ impl Usage {
         Report {
             verdict,
             steps: self.steps,
-            remembered: self.remembered,
+            cache_size: self.cache_size,
         }
     }
 }
@@ -28,13 +28,13 @@ impl Usage {
 pub(crate) enum KeyResult {
     Ordered(Vec<usize>),
     /// The key is not linearizable. See [`Verdict::NotLinearizable`] for the fields.
-    Broken {
+    NotLinearizable {
         prefix: Vec<usize>,
         blocked: usize,
         longest: bool,
     },
     /// The budget ran out before a result was found.
-    Open,
+    Unknown,
 }
 
 /// The linearizability checker for one key.
@@ -44,79 +44,87 @@ pub(crate) struct KeyChecker<'a> {
     pub(crate) operations: &'a [usize],
     /// The step limit includes the steps spent on earlier keys.
     pub(crate) limits: Budget,
-    pub(crate) spent: &'a mut Usage,
+    pub(crate) usage: &'a mut Usage,
 }
 
 impl KeyChecker<'_> {
     pub(crate) fn check_key(&mut self) -> KeyResult {
         let returns = Problem::returns(self.history, self.operations);
         match self.search(&returns, returns.len()) {
-            Found::Order(order) => KeyResult::Ordered(order),
-            Found::Nothing { broken, best } => self.narrow(&returns, broken, best),
-            Found::Budget { best } => self.shorten(&returns, best),
+            SearchResult::Order(order) => KeyResult::Ordered(order),
+            SearchResult::NoOrder { failing_cut, best } => {
+                self.find_first_violation(&returns, failing_cut, best)
+            }
+            SearchResult::OutOfBudget { best } => self.search_prefixes(&returns, best),
         }
     }
 
     /// Searches for an order of the first `cut` returns, using at most half of the remaining steps
     /// so that other cuts can still be tried.
-    fn search(&mut self, returns: &[usize], cut: usize) -> Found {
+    fn search(&mut self, returns: &[usize], cut: usize) -> SearchResult {
         let problem = Problem::new(self.history, self.operations, returns, cut);
-        let left = self.limits.steps.saturating_sub(self.spent.steps);
+        let remaining = self.limits.steps.saturating_sub(self.usage.steps);
         let limits = Budget {
-            steps: self.spent.steps + left / 2,
+            steps: self.usage.steps + remaining / 2,
             ..self.limits
         };
-        search(&problem, limits, self.spent)
+        search(&problem, limits, self.usage)
     }
 
     /// Fallback for when the full search exceeds its budget. Tries growing cuts, starting just past
     /// the best prefix so far, until one is not linearizable.
-    fn shorten(&mut self, returns: &[usize], mut best: Partial) -> KeyResult {
+    fn search_prefixes(&mut self, returns: &[usize], mut best: Partial) -> KeyResult {
         let mut step = 1;
         while best.returns + step < returns.len() {
             let cut = best.returns + step;
             match self.search(returns, cut) {
-                Found::Order(order) => best = Partial::new(cut, order),
-                Found::Nothing {
-                    broken,
+                SearchResult::Order(order) => best = Partial::new(cut, order),
+                SearchResult::NoOrder {
+                    failing_cut,
                     best: other,
-                } => return self.narrow(returns, broken, best.or(other)),
-                Found::Budget { .. } => break,
+                } => return self.find_first_violation(returns, failing_cut, best.or(other)),
+                SearchResult::OutOfBudget { .. } => break,
             }
             step *= 2;
         }
-        KeyResult::Open
+        KeyResult::Unknown
     }
 
-    /// Finds the first return that cannot be linearized. It is among the first `broken` returns and
-    /// is usually the last of them, so this alternates between trying `broken - 1` and bisecting.
-    fn narrow(&mut self, returns: &[usize], mut broken: usize, mut best: Partial) -> KeyResult {
-        let mut halves = false;
-        while broken - best.returns > 1 {
-            let cut = if halves {
-                best.returns + (broken - best.returns) / 2
+    /// Finds the first return that cannot be linearized. It is among the first `failing_cut`
+    /// returns and is usually the last of them, so this alternates between trying
+    /// `failing_cut - 1` and bisecting.
+    fn find_first_violation(
+        &mut self,
+        returns: &[usize],
+        mut failing_cut: usize,
+        mut best: Partial,
+    ) -> KeyResult {
+        let mut bisect = false;
+        while failing_cut - best.returns > 1 {
+            let cut = if bisect {
+                best.returns + (failing_cut - best.returns) / 2
             } else {
-                broken - 1
+                failing_cut - 1
             };
-            halves = !halves;
+            bisect = !bisect;
             match self.search(returns, cut) {
-                Found::Order(order) => best = Partial::new(cut, order),
-                Found::Nothing {
-                    broken: earlier,
+                SearchResult::Order(order) => best = Partial::new(cut, order),
+                SearchResult::NoOrder {
+                    failing_cut: earlier,
                     best: other,
                 } => {
-                    broken = earlier;
+                    failing_cut = earlier;
                     best = best.or(other);
                 }
-                Found::Budget { best: other } => {
+                SearchResult::OutOfBudget { best: other } => {
                     best = best.or(other);
                     break;
                 }
             }
         }
-        KeyResult::Broken {
-            blocked: returns[broken - 1],
-            longest: broken - best.returns == 1,
+        KeyResult::NotLinearizable {
+            blocked: returns[failing_cut - 1],
+            longest: failing_cut - best.returns == 1,
             prefix: best.order,
         }
     }

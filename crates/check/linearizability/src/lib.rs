@@ -79,8 +79,8 @@ mod tests;
 mod value;
 mod verdict;
 
-pub use live::{LiveHistory, LiveVerdict, OPEN_MAX, Unexplained};
-pub use operation::{Action, History, HistoryError, OPERATIONS_MAX, Operation};
+pub use live::{LiveHistory, LiveVerdict, MAX_PENDING, Unexplained};
+pub use operation::{Action, History, HistoryError, MAX_OPERATIONS, Operation};
 pub use verdict::{Budget, KeyOrder, Report, Verdict};
 
 use crate::key_checker::{KeyChecker, KeyResult, Usage};
@@ -95,46 +95,46 @@ use crate::key_checker::{KeyChecker, KeyResult, Usage};
 pub fn check(history: &History, budget: Budget) -> Report {
     let mut keys: Vec<(&[u8], &[usize])> = history.keys().collect();
     keys.sort_by_key(|(key, operations)| (operations.len(), *key));
-    let mut spent = Usage::default();
+    let mut usage = Usage::default();
     let mut witness = Vec::with_capacity(keys.len());
     let mut unknown = None;
     for (done, (key, operations)) in keys.iter().enumerate() {
         let keys_left = (keys.len() - done) as u64;
-        let share = budget.steps.saturating_sub(spent.steps) / keys_left;
-        let mut judge = KeyChecker {
+        let share = budget.steps.saturating_sub(usage.steps) / keys_left;
+        let mut checker = KeyChecker {
             history,
             operations,
             limits: Budget {
-                steps: spent.steps.saturating_add(share),
+                steps: usage.steps.saturating_add(share),
                 ..budget
             },
-            spent: &mut spent,
+            usage: &mut usage,
         };
-        match judge.check_key() {
+        match checker.check_key() {
             KeyResult::Ordered(order) => witness.push(KeyOrder {
                 key: key.to_vec(),
                 order,
             }),
-            KeyResult::Broken {
+            KeyResult::NotLinearizable {
                 prefix,
                 blocked,
                 longest,
             } => {
-                return spent.report(Verdict::NotLinearizable {
+                return usage.report(Verdict::NotLinearizable {
                     key: key.to_vec(),
                     prefix,
                     blocked,
                     longest,
                 });
             }
-            KeyResult::Open => {
+            KeyResult::Unknown => {
                 unknown.get_or_insert_with(|| key.to_vec());
             }
         }
     }
     if let Some(key) = unknown {
-        return spent.report(Verdict::Unknown { key, budget });
+        return usage.report(Verdict::Unknown { key, budget });
     }
     witness.sort();
-    spent.report(Verdict::Linearizable { witness })
+    usage.report(Verdict::Linearizable { witness })
 }

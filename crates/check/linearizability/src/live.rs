@@ -27,13 +27,13 @@ use serde::{Deserialize, Serialize};
 use super::Action;
 
 /// Maximum number of pending operations per key, excluding parked puts.
-pub const OPEN_MAX: usize = 12;
+pub const MAX_PENDING: usize = 12;
 /// Maximum number of parked puts per key.
-const PARKED_MAX: usize = 4_096;
+const MAX_PARKED: usize = 4_096;
 /// Maximum number of configurations examined per response.
-const CONFIGURATIONS_MAX: usize = 20_000;
+const MAX_CONFIGURATIONS: usize = 20_000;
 /// Number of most recent operations kept in each order.
-const ORDER_RETAINED: usize = 12;
+const MAX_ORDER_LEN: usize = 12;
 
 /// The value of a key, or `None` if the key does not exist.
 type Value = Option<Vec<u8>>;
@@ -42,27 +42,27 @@ type Value = Option<Vec<u8>>;
 enum State {
     Is(Value),
     /// The unknown initial value.
-    Before,
+    Initial,
     /// The unknown initial value with bytes appended to it.
-    Grown,
+    InitialAppended,
 }
 
 /// A pending operation.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-struct Open {
-    name: u64,
+struct PendingOp {
+    id: u64,
     /// The request. Its response fields are not yet meaningful.
-    ask: Action,
+    request: Action,
     /// Whether the client has stopped waiting. A response may still arrive.
-    is_given_up: bool,
+    is_abandoned: bool,
     /// Number of operations invoked on the key before this one.
-    nth: u64,
+    seq: u64,
 }
 
 /// A put or delete that took effect, hiding any put placed just before it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 struct Overwrite {
-    name: u64,
+    id: u64,
     /// Number of operations invoked on the key when it took effect.
     invoked: u64,
 }
@@ -71,9 +71,9 @@ struct Overwrite {
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 struct Configuration {
     state: State,
-    /// Bitset of the pending operations that have taken effect, indexed like `Key::open`.
+    /// Bitset of the pending operations that have taken effect, indexed like `Key::pending`.
     done: u16,
-    /// The states that each pending read may have observed, keyed by its index in `Key::open`.
+    /// The states that each pending read may have observed, keyed by its index in `Key::pending`.
     seen: BTreeMap<usize, BTreeSet<State>>,
     /// The latest put or delete that took effect.
     overwrite: Option<Overwrite>,
@@ -87,17 +87,17 @@ struct Order {
 }
 
 impl Order {
-    fn push(&mut self, name: u64) {
-        while self.newest.len() >= ORDER_RETAINED {
+    fn push(&mut self, id: u64) {
+        while self.newest.len() >= MAX_ORDER_LEN {
             self.newest.pop_front();
             self.earlier += 1;
         }
-        self.newest.push_back(name);
+        self.newest.push_back(id);
     }
 
-    fn insert_before(&mut self, later: u64, name: u64) {
+    fn insert_before(&mut self, later: u64, id: u64) {
         match self.newest.iter().position(|other| *other == later) {
-            Some(at) => self.newest.insert(at, name),
+            Some(at) => self.newest.insert(at, id),
             None => self.earlier += 1,
         }
     }
@@ -108,9 +108,9 @@ type Configurations = BTreeMap<Configuration, Order>;
 /// The pending operations and configurations of one key.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 struct Key {
-    open: Vec<Option<Open>>,
+    pending: Vec<Option<PendingOp>>,
     /// Abandoned puts that no response has needed and that no configuration has applied.
-    parked: Vec<Open>,
+    parked: Vec<PendingOp>,
     configurations: Configurations,
     /// Number of operations invoked so far.
     invoked: u64,
@@ -144,16 +144,16 @@ pub enum LiveVerdict {
     Broken(Unexplained),
 }
 
-/// A history that is checked while it is being recorded. Each operation has a unique ID, `name`.
+/// A history that is checked while it is being recorded. Each operation has a unique `id`.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct LiveHistory {
     is_fresh: bool,
     keys: BTreeMap<Vec<u8>, Key>,
     /// Keys that are no longer checked.
-    lost: BTreeSet<Vec<u8>>,
+    unchecked_keys: BTreeSet<Vec<u8>>,
     /// The key of each pending operation.
     key_of: BTreeMap<u64, Vec<u8>>,
-    judged: u64,
+    checked_count: u64,
     verdict: LiveVerdict,
 }
 
@@ -165,9 +165,9 @@ impl LiveHistory {
         Self {
             is_fresh,
             keys: BTreeMap::new(),
-            lost: BTreeSet::new(),
+            unchecked_keys: BTreeSet::new(),
             key_of: BTreeMap::new(),
-            judged: 0,
+            checked_count: 0,
             verdict: LiveVerdict::Linearizable,
         }
     }
@@ -180,77 +180,77 @@ impl LiveHistory {
 
     /// Returns the number of operations checked so far.
     #[must_use]
-    pub const fn judged(&self) -> u64 {
-        self.judged
+    pub const fn checked_count(&self) -> u64 {
+        self.checked_count
     }
 
     /// Records an invocation. Call this when the request is first sent, not on retries.
-    pub fn invoke(&mut self, name: u64, key: &[u8], ask: Action) {
-        if self.is_over() || self.lost.contains(key) {
+    pub fn invoke(&mut self, id: u64, key: &[u8], request: Action) {
+        if self.has_violation() || self.unchecked_keys.contains(key) {
             return;
         }
         let state = if self.is_fresh {
             State::Is(None)
         } else {
-            State::Before
+            State::Initial
         };
-        let known = self
+        let key_state = self
             .keys
             .entry(key.to_vec())
             .or_insert_with(|| Key::new(state));
-        match known.invoke(name, ask) {
-            Some(()) => drop(self.key_of.insert(name, key.to_vec())),
+        match key_state.invoke(id, request) {
+            Some(()) => drop(self.key_of.insert(id, key.to_vec())),
             None => self.stop_checking(key.to_vec()),
         }
     }
 
-    /// Checks the response to operation `name`. `answered` is the action with its response fields
+    /// Checks the response to operation `id`. `response` is the action with its response fields
     /// set.
-    pub fn answer(&mut self, name: u64, answered: &Action) {
-        self.judge(name, |key, place| key.answer(place, answered));
+    pub fn complete(&mut self, id: u64, response: &Action) {
+        self.resolve(id, |key, slot| key.complete(slot, response));
     }
 
     /// Removes an operation that definitely had no effect and never will.
-    pub fn cancel(&mut self, name: u64) {
-        self.judge(name, Key::cancel);
+    pub fn cancel(&mut self, id: u64) {
+        self.resolve(id, Key::cancel);
     }
 
     /// Records that the client stopped waiting. The operation may take effect at any time, or
     /// never. A late response is still checked if the operation can modify the key.
-    pub fn give_up(&mut self, name: u64) {
-        if let Some(key) = self.key_of.get(&name)
-            && let Some(known) = self.keys.get_mut(key)
-            && let Some(place) = known.place_of(name)
+    pub fn abandon(&mut self, id: u64) {
+        if let Some(key) = self.key_of.get(&id)
+            && let Some(key_state) = self.keys.get_mut(key)
+            && let Some(slot) = key_state.slot_of(id)
         {
-            known.give_up(place);
+            key_state.abandon(slot);
         }
     }
 
-    fn judge(&mut self, name: u64, judge: impl FnOnce(&mut Key, usize) -> CheckResult) {
-        if self.is_over() {
+    fn resolve(&mut self, id: u64, check: impl FnOnce(&mut Key, usize) -> CheckResult) {
+        if self.has_violation() {
             return;
         }
-        let Some(key) = self.key_of.remove(&name) else {
+        let Some(key) = self.key_of.remove(&id) else {
             return;
         };
-        let Some(known) = self.keys.get_mut(&key) else {
+        let Some(key_state) = self.keys.get_mut(&key) else {
             return;
         };
-        if known.unpark(|put| put.name == name).is_none() {
+        if key_state.unpark(|put| put.id == id).is_none() {
             return self.stop_checking(key);
         }
         // An abandoned operation may already have been retired.
-        let Some(place) = known.place_of(name) else {
+        let Some(slot) = key_state.slot_of(id) else {
             return;
         };
-        self.judged += 1;
-        match judge(known, place) {
-            CheckResult::Explained => {}
-            CheckResult::TooMany => self.stop_checking(key),
+        self.checked_count += 1;
+        match check(key_state, slot) {
+            CheckResult::Consistent => {}
+            CheckResult::LimitExceeded => self.stop_checking(key),
             CheckResult::Broken(order) => {
                 self.verdict = LiveVerdict::Broken(Unexplained {
                     key,
-                    operation: name,
+                    operation: id,
                     order: order.newest.into(),
                     earlier: order.earlier,
                 });
@@ -258,7 +258,7 @@ impl LiveHistory {
         }
     }
 
-    const fn is_over(&self) -> bool {
+    const fn has_violation(&self) -> bool {
         matches!(self.verdict, LiveVerdict::Broken(_))
     }
 
@@ -268,13 +268,13 @@ impl LiveHistory {
         if self.verdict == LiveVerdict::Linearizable {
             self.verdict = LiveVerdict::Undecided { key: key.clone() };
         }
-        self.lost.insert(key);
+        self.unchecked_keys.insert(key);
     }
 }
 
 enum CheckResult {
-    Explained,
-    TooMany,
+    Consistent,
+    LimitExceeded,
     Broken(Order),
 }
 
@@ -287,266 +287,274 @@ impl Key {
             overwrite: None,
         };
         Self {
-            open: vec![None; OPEN_MAX],
+            pending: vec![None; MAX_PENDING],
             parked: Vec::new(),
             invoked: 0,
             configurations: Configurations::from([(configuration, Order::default())]),
         }
     }
 
-    /// Adds a pending operation. Returns `None` if that would exceed [`OPEN_MAX`].
-    fn invoke(&mut self, name: u64, ask: Action) -> Option<()> {
-        if is_read_modify_write(&ask) {
+    /// Adds a pending operation. Returns `None` if that would exceed [`MAX_PENDING`].
+    fn invoke(&mut self, id: u64, request: Action) -> Option<()> {
+        if is_read_modify_write(&request) {
             self.unpark(|_| true)?;
         }
-        let place = self.open.iter().position(Option::is_none)?;
-        if reads_value(&ask) {
-            self.change(|configuration| {
+        let slot = self.pending.iter().position(Option::is_none)?;
+        if reads_value(&request) {
+            self.update_all(|configuration| {
                 configuration
                     .seen
-                    .insert(place, BTreeSet::from([configuration.state.clone()]));
+                    .insert(slot, BTreeSet::from([configuration.state.clone()]));
             });
         }
-        self.open[place] = Some(Open {
-            name,
-            ask,
-            is_given_up: false,
-            nth: self.invoked,
+        self.pending[slot] = Some(PendingOp {
+            id,
+            request,
+            is_abandoned: false,
+            seq: self.invoked,
         });
         self.invoked += 1;
         Some(())
     }
 
-    fn place_of(&self, name: u64) -> Option<usize> {
-        let is_it = |open: &Option<Open>| open.as_ref().is_some_and(|open| open.name == name);
-        self.open.iter().position(is_it)
+    fn slot_of(&self, id: u64) -> Option<usize> {
+        let has_id =
+            |pending: &Option<PendingOp>| pending.as_ref().is_some_and(|pending| pending.id == id);
+        self.pending.iter().position(has_id)
     }
 
-    fn change(&mut self, change: impl Fn(&mut Configuration)) {
+    fn update_all(&mut self, update: impl Fn(&mut Configuration)) {
         let configurations = std::mem::take(&mut self.configurations).into_iter();
         self.configurations = configurations
             .map(|(mut configuration, order)| {
-                change(&mut configuration);
+                update(&mut configuration);
                 (configuration, order)
             })
             .collect();
     }
 
-    fn answer(&mut self, place: usize, answered: &Action) -> CheckResult {
-        let Some(open) = self.open[place].clone() else {
-            return CheckResult::Explained;
+    fn complete(&mut self, slot: usize, response: &Action) -> CheckResult {
+        let Some(pending) = self.pending[slot].clone() else {
+            return CheckResult::Consistent;
         };
-        if let Action::Get { value: Some(read) } = answered {
-            let is_read = |put: &Open| matches!(&put.ask, Action::Put { value } if value == read);
+        if let Action::Get { value: Some(read) } = response {
+            let is_read =
+                |put: &PendingOp| matches!(&put.request, Action::Put { value } if value == read);
             if self.unpark(is_read).is_none() {
-                return CheckResult::TooMany;
+                return CheckResult::LimitExceeded;
             }
         }
         let mut next = self.configurations.clone();
-        let mut looked_at: BTreeSet<Configuration> = BTreeSet::new();
-        let mut left = Configurations::new();
+        let mut visited: BTreeSet<Configuration> = BTreeSet::new();
+        let mut surviving = Configurations::new();
         while let Some((configuration, order)) = next.pop_first() {
-            if !looked_at.insert(configuration.clone()) {
+            if !visited.insert(configuration.clone()) {
                 continue;
             }
-            if looked_at.len() > CONFIGURATIONS_MAX {
-                return CheckResult::TooMany;
+            if visited.len() > MAX_CONFIGURATIONS {
+                return CheckResult::LimitExceeded;
             }
-            if let Some((mut explained, is_sure)) = configuration.explains(place, answered) {
+            if let Some((mut consistent, is_certain)) = configuration.match_response(slot, response)
+            {
                 let mut order = order.clone();
-                if !mutates(answered) {
-                    order.push(open.name);
+                if !mutates(response) {
+                    order.push(pending.id);
                 }
-                explained.settle(place);
-                left.entry(explained).or_insert(order);
-                if is_sure {
+                consistent.clear_slot(slot);
+                surviving.entry(consistent).or_insert(order);
+                if is_certain {
                     continue;
                 }
             }
-            for (other, open) in self.open.iter().enumerate() {
-                let Some(open) = open
+            for (other, pending) in self.pending.iter().enumerate() {
+                let Some(pending) = pending
                     .as_ref()
                     .filter(|_| configuration.done & bit(other) == 0)
                 else {
                     continue;
                 };
-                if let Some(further) = configuration.with(other, open, self.invoked) {
+                if let Some(successor) = configuration.apply_pending(other, pending, self.invoked) {
                     let mut order = order.clone();
-                    order.push(open.name);
-                    next.entry(further).or_insert(order);
+                    order.push(pending.id);
+                    next.entry(successor).or_insert(order);
                 }
             }
         }
-        self.settle(place, left)
+        self.retire(slot, surviving)
     }
 
-    /// Retires the operation at `place` and keeps only the configurations in `left`.
-    fn settle(&mut self, place: usize, left: Configurations) -> CheckResult {
-        let before = std::mem::replace(&mut self.configurations, left);
-        self.open[place] = None;
+    /// Retires the operation at `slot` and keeps only the configurations in `surviving`.
+    fn retire(&mut self, slot: usize, surviving: Configurations) -> CheckResult {
+        let before = std::mem::replace(&mut self.configurations, surviving);
+        self.pending[slot] = None;
         if !self.configurations.is_empty() {
-            self.close();
-            return CheckResult::Explained;
+            self.retire_abandoned();
+            return CheckResult::Consistent;
         }
         let order = before.into_values().next();
         CheckResult::Broken(order.unwrap_or_default())
     }
 
     /// Retires each abandoned operation that has taken effect in every configuration.
-    fn close(&mut self) {
+    fn retire_abandoned(&mut self) {
         let all = self
             .configurations
             .keys()
             .fold(u16::MAX, |all, configuration| all & configuration.done);
-        for place in 0..OPEN_MAX {
-            let is_given_up = matches!(&self.open[place], Some(open) if open.is_given_up);
-            if is_given_up && all & bit(place) != 0 {
-                self.open[place] = None;
-                self.change(|configuration| configuration.settle(place));
+        for slot in 0..MAX_PENDING {
+            let is_abandoned = matches!(&self.pending[slot], Some(pending) if pending.is_abandoned);
+            if is_abandoned && all & bit(slot) != 0 {
+                self.pending[slot] = None;
+                self.update_all(|configuration| configuration.clear_slot(slot));
             }
         }
         self.park();
     }
 
-    fn cancel(&mut self, place: usize) -> CheckResult {
+    fn cancel(&mut self, slot: usize) -> CheckResult {
         let configurations = self.configurations.clone().into_iter();
-        let innocent =
-            configurations.filter(|(configuration, _)| configuration.done & bit(place) == 0);
-        let left = innocent.map(|(mut configuration, order)| {
-            configuration.settle(place);
+        let unaffected =
+            configurations.filter(|(configuration, _)| configuration.done & bit(slot) == 0);
+        let surviving = unaffected.map(|(mut configuration, order)| {
+            configuration.clear_slot(slot);
             (configuration, order)
         });
-        let left = left.collect();
-        self.settle(place, left)
+        let surviving = surviving.collect();
+        self.retire(slot, surviving)
     }
 
-    fn give_up(&mut self, place: usize) {
-        let Some(open) = &mut self.open[place] else {
+    fn abandon(&mut self, slot: usize) {
+        let Some(pending) = &mut self.pending[slot] else {
             return;
         };
-        open.is_given_up = true;
+        pending.is_abandoned = true;
         // An abandoned read does not constrain the order.
-        if !mutates(&open.ask) {
-            self.open[place] = None;
+        if !mutates(&pending.request) {
+            self.pending[slot] = None;
         }
-        self.change(|configuration| {
-            configuration.seen.remove(&place);
+        self.update_all(|configuration| {
+            configuration.seen.remove(&slot);
         });
-        self.close();
+        self.retire_abandoned();
     }
 }
 
-const fn bit(place: usize) -> u16 {
-    1 << place
+const fn bit(slot: usize) -> u16 {
+    1 << slot
 }
 
 /// Whether an operation's response depends on the key's value.
-const fn reads_value(ask: &Action) -> bool {
-    matches!(ask, Action::Get { .. } | Action::CompareAndSet { .. })
+const fn reads_value(request: &Action) -> bool {
+    matches!(request, Action::Get { .. } | Action::CompareAndSet { .. })
 }
 
 /// Whether an operation's effect depends on the key's value.
-const fn is_read_modify_write(ask: &Action) -> bool {
-    matches!(ask, Action::Append { .. } | Action::CompareAndSet { .. })
+const fn is_read_modify_write(request: &Action) -> bool {
+    matches!(
+        request,
+        Action::Append { .. } | Action::CompareAndSet { .. }
+    )
 }
 
 /// Whether an operation can modify the key. A failed compare-and-set cannot.
-const fn mutates(ask: &Action) -> bool {
+const fn mutates(request: &Action) -> bool {
     !matches!(
-        ask,
+        request,
         Action::Get { .. } | Action::CompareAndSet { ok: false, .. }
     )
 }
 
 impl Configuration {
-    /// Clears the state of the operation at `place`.
-    fn settle(&mut self, place: usize) {
-        self.done &= !bit(place);
-        self.seen.remove(&place);
+    /// Clears the state of the operation at `slot`.
+    fn clear_slot(&mut self, slot: usize) {
+        self.done &= !bit(slot);
+        self.seen.remove(&slot);
     }
 
     /// Returns this configuration if it is consistent with the response of the operation at
-    /// `place`.
+    /// `slot`.
     ///
     /// The flag is false if that requires an assumption about the key's unknown initial value.
     /// Other configurations may then also be consistent, so the search must continue.
-    fn explains(&self, place: usize, answered: &Action) -> Option<(Self, bool)> {
-        let is_done = self.done & bit(place) != 0;
-        let sure = || (self.clone(), true);
-        if mutates(answered) {
-            return is_done.then(sure);
+    fn match_response(&self, slot: usize, response: &Action) -> Option<(Self, bool)> {
+        let is_done = self.done & bit(slot) != 0;
+        let certain = || (self.clone(), true);
+        if mutates(response) {
+            return is_done.then(certain);
         }
         if is_done {
             return None;
         }
-        // `give_up` discarded the states this read could observe, so any response is valid.
-        let Some(seen) = self.seen.get(&place) else {
-            return Some(sure());
+        // `abandon` discarded the states this read could observe, so any response is valid.
+        let Some(seen) = self.seen.get(&slot) else {
+            return Some(certain());
         };
-        match answered {
+        match response {
             Action::Get { value } => {
-                if seen.contains(&State::Is(value.clone())) || seen.contains(&State::Grown) {
-                    return Some(sure());
+                if seen.contains(&State::Is(value.clone()))
+                    || seen.contains(&State::InitialAppended)
+                {
+                    return Some(certain());
                 }
-                let before = seen.contains(&State::Before);
-                before.then(|| (self.with_first_value(value), false))
+                let before = seen.contains(&State::Initial);
+                before.then(|| (self.with_initial_value(value), false))
             }
             Action::CompareAndSet { expected, .. } => {
                 let other = |state: &State| *state != State::Is(expected.clone());
-                seen.iter().any(other).then(sure)
+                seen.iter().any(other).then(certain)
             }
             _ => None,
         }
     }
 
     /// Returns this configuration with `value` substituted for the unknown initial value.
-    fn with_first_value(&self, value: &Value) -> Self {
-        let tell = |state: &State| match state {
-            State::Before => State::Is(value.clone()),
+    fn with_initial_value(&self, value: &Value) -> Self {
+        let substitute = |state: &State| match state {
+            State::Initial => State::Is(value.clone()),
             other => other.clone(),
         };
         let seen = self.seen.iter();
-        let seen = seen.map(|(place, seen)| (*place, seen.iter().map(tell).collect()));
+        let seen = seen.map(|(slot, seen)| (*slot, seen.iter().map(substitute).collect()));
         Self {
-            state: tell(&self.state),
+            state: substitute(&self.state),
             done: self.done,
             seen: seen.collect(),
             overwrite: self.overwrite,
         }
     }
 
-    /// Applies the pending operation at `place`, or returns `None` if it cannot take effect here.
+    /// Applies the pending operation at `slot`, or returns `None` if it cannot take effect here.
     /// `invoked` is the number of operations invoked on the key so far.
-    fn with(&self, place: usize, open: &Open, invoked: u64) -> Option<Self> {
+    fn apply_pending(&self, slot: usize, pending: &PendingOp, invoked: u64) -> Option<Self> {
         let mut configuration = self.clone();
-        let state = match &open.ask {
+        let state = match &pending.request {
             Action::Get { .. } => return None,
             Action::Put { value } => State::Is(Some(value.clone())),
             Action::Delete => State::Is(None),
             Action::Append { value } => match &configuration.state {
-                State::Is(held) => {
-                    let mut whole = held.clone().unwrap_or_default();
-                    whole.extend_from_slice(value);
-                    State::Is(Some(whole))
+                State::Is(current) => {
+                    let mut appended = current.clone().unwrap_or_default();
+                    appended.extend_from_slice(value);
+                    State::Is(Some(appended))
                 }
-                State::Before | State::Grown => State::Grown,
+                State::Initial | State::InitialAppended => State::InitialAppended,
             },
             Action::CompareAndSet {
                 expected, value, ..
             } => {
                 match &configuration.state {
-                    State::Is(held) if held != expected => return None,
-                    State::Before => configuration = configuration.with_first_value(expected),
-                    State::Is(_) | State::Grown => {}
+                    State::Is(current) if current != expected => return None,
+                    State::Initial => configuration = configuration.with_initial_value(expected),
+                    State::Is(_) | State::InitialAppended => {}
                 }
                 State::Is(Some(value.clone()))
             }
         };
-        if !is_read_modify_write(&open.ask) {
-            let name = open.name;
-            configuration.overwrite = Some(Overwrite { name, invoked });
+        if !is_read_modify_write(&pending.request) {
+            let id = pending.id;
+            configuration.overwrite = Some(Overwrite { id, invoked });
         }
-        configuration.done |= bit(place);
+        configuration.done |= bit(slot);
         for seen in configuration.seen.values_mut() {
             seen.insert(state.clone());
         }

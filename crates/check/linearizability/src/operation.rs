@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 /// Maximum number of operations in a history.
-pub const OPERATIONS_MAX: usize = 1 << 20;
+pub const MAX_OPERATIONS: usize = 1 << 20;
 
 /// A request and its response. The response fields are ignored if the operation never returned.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -64,15 +64,15 @@ impl Operation {
 /// The reason why a list of operations is not a valid history.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum HistoryError {
-    /// There are more operations than [`OPERATIONS_MAX`].
-    #[error("too many operations to check ({operations}); the limit is {OPERATIONS_MAX}")]
+    /// There are more operations than [`MAX_OPERATIONS`].
+    #[error("too many operations to check ({operations}); the limit is {MAX_OPERATIONS}")]
     TooMany {
         /// The number of operations in the list.
         operations: usize,
     },
     /// An operation returned before it was invoked.
-    #[error("it returned at {returned}, before it was invoked at {invoked}")]
-    ReturnedFirst {
+    #[error("operation returned at {returned} but was invoked at {invoked}")]
+    ReturnedBeforeInvoked {
         /// The position of the operation in the list.
         operation: usize,
         /// The return timestamp.
@@ -82,7 +82,7 @@ pub enum HistoryError {
     },
     /// A client invoked an operation while another of its operations was still pending.
     #[error(
-        "client {client} invoked it at {invoked}, before its previous operation returned at {busy}"
+        "client {client} sent a request at {invoked} while one was pending until {earlier_returned}"
     )]
     Overlap {
         /// The client that issued both operations.
@@ -94,7 +94,7 @@ pub enum HistoryError {
         /// When the later one was invoked.
         invoked: u64,
         /// When the earlier one returned.
-        busy: u64,
+        earlier_returned: u64,
     },
 }
 
@@ -116,7 +116,7 @@ impl History {
     ///
     /// Returns a [`HistoryError`] if the list is malformed or too long.
     pub fn new(operations: Vec<Operation>) -> Result<Self, HistoryError> {
-        if operations.len() > OPERATIONS_MAX {
+        if operations.len() > MAX_OPERATIONS {
             return Err(HistoryError::TooMany {
                 operations: operations.len(),
             });
@@ -179,7 +179,7 @@ fn check_times(operations: &[Operation]) -> Result<(), HistoryError> {
         if let Some(returned) = operation.returned
             && returned < operation.invoked
         {
-            return Err(HistoryError::ReturnedFirst {
+            return Err(HistoryError::ReturnedBeforeInvoked {
                 operation: position,
                 returned,
                 invoked: operation.invoked,
@@ -193,15 +193,15 @@ fn check_clients(operations: &[Operation], order: &[usize]) -> Result<(), Histor
     let mut busy_until: BTreeMap<u64, (u64, usize)> = BTreeMap::new();
     for &position in order {
         let operation = &operations[position];
-        if let Some(&(busy, earlier)) = busy_until.get(&operation.client)
-            && operation.invoked < busy
+        if let Some(&(earlier_returned, earlier)) = busy_until.get(&operation.client)
+            && operation.invoked < earlier_returned
         {
             return Err(HistoryError::Overlap {
                 client: operation.client,
                 operation: position,
                 earlier,
                 invoked: operation.invoked,
-                busy,
+                earlier_returned,
             });
         }
         if let Some(returned) = operation.returned {

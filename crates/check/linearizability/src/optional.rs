@@ -19,7 +19,7 @@ struct Node {
 pub(crate) struct OptionalCalls {
     nodes: Vec<Node>,
     /// The optional calls in the current order. Each is paired with the node for the set of calls
-    /// up to it, if `keep` has stored that set.
+    /// up to it, if `save` has stored that set.
     used: Vec<(u32, Option<u32>)>,
 }
 
@@ -36,7 +36,7 @@ impl OptionalCalls {
     }
 
     pub(crate) fn push(&mut self, call: usize) {
-        let call = u32::try_from(call).expect("a history has fewer calls");
+        let call = u32::try_from(call).expect("call index fits in u32");
         self.used.push((call, None));
     }
 
@@ -50,23 +50,23 @@ impl OptionalCalls {
     }
 
     /// Saves the set of optional calls in the current order and returns its handle.
-    pub(crate) fn keep(&mut self) -> Set {
+    pub(crate) fn save(&mut self) -> Set {
         let first = self.used.partition_point(|(_, set)| set.is_some());
-        for number in first..self.used.len() {
-            let parent = self.used[..number].last().and_then(|(_, set)| *set);
-            let node = u32::try_from(self.nodes.len()).expect("so many are not remembered");
+        for index in first..self.used.len() {
+            let parent = self.used[..index].last().and_then(|(_, set)| *set);
+            let node = u32::try_from(self.nodes.len()).expect("node index fits in u32");
             self.nodes.push(Node {
                 parent: parent.unwrap_or(0),
-                call: self.used[number].0,
+                call: self.used[index].0,
                 len: self.nodes[parent.unwrap_or(0) as usize].len + 1,
             });
-            self.used[number].1 = Some(node);
+            self.used[index].1 = Some(node);
         }
         Set(self.used.last().and_then(|(_, set)| *set).unwrap_or(0))
     }
 
     /// Whether all calls of a set are in the current order.
-    pub(crate) fn has(&self, set: Set, is_used: impl Fn(usize) -> bool) -> bool {
+    pub(crate) fn is_subset(&self, set: Set, is_used: impl Fn(usize) -> bool) -> bool {
         let mut at = set.0;
         while at != 0 {
             let Node { parent, call, len } = self.nodes[at as usize];
@@ -91,28 +91,28 @@ mod tests {
     use super::*;
 
     #[test]
-    fn has_ignores_order_of_calls() {
+    fn is_subset_ignores_order_of_calls() {
         let mut optional = OptionalCalls::new();
-        let none = optional.keep();
+        let none = optional.save();
         optional.push(7);
         optional.push(3);
-        let both = optional.keep();
-        assert_eq!(optional.keep(), both);
-        assert!(optional.has(both, |_| unreachable!("it is the set in use")));
+        let both = optional.save();
+        assert_eq!(optional.save(), both);
+        assert!(optional.is_subset(both, |_| unreachable!("the current set needs no lookup")));
         optional.pop();
-        let seven = optional.keep();
+        let seven = optional.save();
         optional.pop();
         optional.push(3);
         optional.push(7);
         optional.push(9);
         let is_used = |call| [3, 7, 9].contains(&call);
         assert!(
-            optional.has(both, is_used)
-                && optional.has(seven, is_used)
-                && optional.has(none, is_used)
+            optional.is_subset(both, is_used)
+                && optional.is_subset(seven, is_used)
+                && optional.is_subset(none, is_used)
         );
-        let all = optional.keep();
+        let all = optional.save();
         optional.pop();
-        assert!(!optional.has(all, |call| call != 9));
+        assert!(!optional.is_subset(all, |call| call != 9));
     }
 }

@@ -32,7 +32,7 @@ impl<'a> Pieces<'a> {
     }
 
     /// Whether `value` starts with a piece. An empty piece matches only the empty value.
-    pub(crate) fn begin(&self, value: &[u8]) -> bool {
+    pub(crate) fn is_prefix_of(&self, value: &[u8]) -> bool {
         // If a piece is a prefix of the value, everything sorted between the two shares that prefix
         // and was omitted. So only the greatest piece not above the value can match.
         let later = self.starts.partition_point(|piece| *piece <= value);
@@ -41,7 +41,7 @@ impl<'a> Pieces<'a> {
     }
 
     /// Whether `value` ends with a piece. An empty piece matches only the empty value.
-    pub(crate) fn end(&self, value: &[u8]) -> bool {
+    pub(crate) fn is_suffix_of(&self, value: &[u8]) -> bool {
         let not_after = |piece: &&[u8]| piece.iter().rev().le(value.iter().rev());
         let later = self.ends.partition_point(not_after);
         let last = later.checked_sub(1).map(|last| self.ends[last]);
@@ -65,17 +65,17 @@ mod tests {
             let is_empty = value.is_empty();
             let bytes = value.as_bytes();
             assert_eq!(
-                pieces.begin(bytes),
+                pieces.is_prefix_of(bytes),
                 is_empty || all.iter().any(begins),
                 "{value}"
             );
             assert_eq!(
-                pieces.end(bytes),
+                pieces.is_suffix_of(bytes),
                 is_empty || all.iter().any(ends),
                 "{value}"
             );
         }
-        assert!(!Pieces::new(vec![b"a"]).begin(b""));
+        assert!(!Pieces::new(vec![b"a"]).is_prefix_of(b""));
         assert!(Pieces::new(Vec::new()).is_empty());
         assert!(!Pieces::new(vec![b""]).is_empty());
     }

@@ -31,7 +31,7 @@ pub(crate) const NEVER: u64 = u64::MAX;
 pub(crate) struct Call<'a> {
     /// The operation's position in the history.
     pub(crate) position: usize,
-    pub(crate) needs: Precondition,
+    pub(crate) precondition: Precondition,
     pub(crate) effect: Effect<'a>,
     /// The call's index among the returns before the cut. If set, the call must be in the order.
     pub(crate) returned: Option<usize>,
@@ -53,12 +53,12 @@ impl Call<'_> {
     }
 
     /// Whether this call is required, either by every order or as another call's predecessor.
-    pub(crate) const fn counts(&self) -> bool {
+    pub(crate) const fn is_required(&self) -> bool {
         self.is_mandatory() || self.precedes
     }
 
     pub(crate) fn is_blind(&self) -> bool {
-        self.needs == Precondition::Anything
+        self.precondition == Precondition::Anything
     }
 
     /// Whether this call leaves the key unchanged.
@@ -79,7 +79,7 @@ pub(crate) struct Problem<'a> {
 
 /// The calls of one client that ended at the same instant.
 #[derive(Debug, Default)]
-struct Ended {
+struct ClientReturns {
     at: u64,
     /// The call with a nonzero duration. There is at most one, since a client's calls do not
     /// overlap.
@@ -115,25 +115,25 @@ impl<'a> Problem<'a> {
             0 => 0,
             cut => all[returns[cut - 1]].returned.unwrap_or(NEVER),
         };
-        let begun = operations.partition_point(|&position| all[position].invoked <= end);
-        let operations = &operations[..begun];
-        let values = name_values(history, operations);
+        let invoked_count = operations.partition_point(|&position| all[position].invoked <= end);
+        let operations = &operations[..invoked_count];
+        let values = intern_values(history, operations);
         let mut problem = Self {
             calls: Vec::with_capacity(operations.len()),
-            first: values.name(history.value(None)),
+            first: values.id(history.value(None)),
             values,
         };
-        let number_of: BTreeMap<usize, usize> = returns[..cut]
+        let return_index: BTreeMap<usize, usize> = returns[..cut]
             .iter()
             .enumerate()
-            .map(|(number, &position)| (position, number))
+            .map(|(index, &position)| (position, index))
             .collect();
-        let mut ended: BTreeMap<u64, Ended> = BTreeMap::new();
+        let mut ended: BTreeMap<u64, ClientReturns> = BTreeMap::new();
         for &position in operations {
-            let returned = number_of.get(&position).copied();
-            if let Some(call) = problem.call(history, position, returned) {
+            let returned = return_index.get(&position).copied();
+            if let Some(call) = problem.to_call(history, position, returned) {
                 problem.calls.push(call);
-                problem.order(
+                problem.order_after_predecessors(
                     &all[position],
                     ended.entry(all[position].client).or_default(),
                 );
@@ -143,7 +143,7 @@ impl<'a> Problem<'a> {
     }
 
     /// Converts an operation to a call, or returns `None` if it cannot affect the result.
-    fn call(
+    fn to_call(
         &self,
         history: &'a History,
         position: usize,
@@ -151,20 +151,20 @@ impl<'a> Problem<'a> {
     ) -> Option<Call<'a>> {
         let operation = &history.operations()[position];
         let known = operation.returned.is_some();
-        let name = |value: &'a Option<Vec<u8>>| self.values.name(history.value(value.as_deref()));
-        let written = |value: &'a Vec<u8>| self.values.name(history.value(Some(value)));
-        let (needs, effect) = match &operation.action {
-            Action::Get { value } if known => (Precondition::Is(name(value)), Effect::Nothing),
+        let id = |value: &'a Option<Vec<u8>>| self.values.id(history.value(value.as_deref()));
+        let written = |value: &'a Vec<u8>| self.values.id(history.value(Some(value)));
+        let (precondition, effect) = match &operation.action {
+            Action::Get { value } if known => (Precondition::Is(id(value)), Effect::Nothing),
             Action::Get { .. } => return None,
             Action::Put { value } => (Precondition::Anything, Effect::Set(written(value))),
             Action::Append { value } => (Precondition::Anything, Effect::Append(value)),
-            Action::Delete => (Precondition::Anything, Effect::Set(name(&None))),
+            Action::Delete => (Precondition::Anything, Effect::Set(id(&None))),
             Action::CompareAndSet {
                 expected,
                 value,
                 ok,
             } => {
-                let expected = name(expected);
+                let expected = id(expected);
                 let value = written(value);
                 match (known, *ok) {
                     (true, false) => (Precondition::IsNot(expected), Effect::Nothing),
@@ -183,7 +183,7 @@ impl<'a> Problem<'a> {
         };
         Some(Call {
             position,
-            needs,
+            precondition,
             effect,
             returned,
             from: operation.invoked,
@@ -195,8 +195,8 @@ impl<'a> Problem<'a> {
 
     /// Orders the most recently added call after the same client's calls that returned at the
     /// instant it was invoked.
-    fn order(&mut self, operation: &Operation, ended: &mut Ended) {
-        let number = self.calls.len() - 1;
+    fn order_after_predecessors(&mut self, operation: &Operation, ended: &mut ClientReturns) {
+        let index = self.calls.len() - 1;
         let is_short = operation.returned == Some(operation.invoked);
         if ended.at == operation.invoked {
             let after = if is_short || ended.short.is_empty() {
@@ -209,26 +209,26 @@ impl<'a> Problem<'a> {
                 before.precedes = true;
                 before.until = operation.invoked;
             }
-            self.calls[number].after = after;
+            self.calls[index].after = after;
         }
         let Some(at) = operation.returned else {
             return;
         };
         if ended.at != at {
-            *ended = Ended {
+            *ended = ClientReturns {
                 at,
-                ..Ended::default()
+                ..ClientReturns::default()
             };
         }
         if is_short {
-            ended.short.push(number);
+            ended.short.push(index);
         } else {
-            ended.long = Some(number);
+            ended.long = Some(index);
         }
     }
 }
 
-fn name_values<'a>(history: &'a History, operations: &[usize]) -> Values<'a> {
+fn intern_values<'a>(history: &'a History, operations: &[usize]) -> Values<'a> {
     let mut pieces = Vec::new();
     let mut named = vec![history.value(None)];
     for &position in operations {

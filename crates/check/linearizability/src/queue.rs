@@ -24,11 +24,11 @@ impl Queues {
         queues: usize,
         members: impl IntoIterator<Item = (usize, usize)>,
     ) -> Self {
-        let alone = |link| Link {
+        let self_link = |link| Link {
             before: link,
             after: link,
         };
-        let mut links: Vec<Link> = (0..calls + queues).map(alone).collect();
+        let mut links: Vec<Link> = (0..calls + queues).map(self_link).collect();
         for (queue, call) in members {
             let head = calls + queue;
             let last = links[head].before;
@@ -58,14 +58,14 @@ impl Queues {
     }
 
     /// Removes a call from its queue.
-    pub(crate) fn take(&mut self, call: usize) {
+    pub(crate) fn remove(&mut self, call: usize) {
         let Link { before, after } = self.links[call];
         self.links[before].after = after;
         self.links[after].before = before;
     }
 
-    /// Reinserts a call. Calls must be reinserted in the reverse order of [`Self::take`].
-    pub(crate) fn put_back(&mut self, call: usize) {
+    /// Reinserts a call. Calls must be reinserted in the reverse order of [`Self::remove`].
+    pub(crate) fn reinsert(&mut self, call: usize) {
         let Link { before, after } = self.links[call];
         self.links[before].after = call;
         self.links[after].before = call;
@@ -77,17 +77,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn put_back_restores_original_position() {
+    fn reinsert_restores_original_position() {
         let mut queues = Queues::new(6, 2, [(0, 3), (1, 0), (0, 1), (0, 5), (1, 2)]);
         let all = |queues: &Queues| [0, 1].map(|queue| queues.iter(queue).collect::<Vec<_>>());
         assert_eq!(all(&queues), [vec![3, 1, 5], vec![0, 2]]);
         for call in [1, 3, 4, 0] {
-            queues.take(call);
+            queues.remove(call);
         }
         assert_eq!(all(&queues), [vec![5], vec![2]]);
         assert_eq!(queues.after(1), Some(5));
         for call in [0, 4, 3, 1] {
-            queues.put_back(call);
+            queues.reinsert(call);
         }
         assert_eq!(all(&queues), [vec![3, 1, 5], vec![0, 2]]);
         assert_eq!(queues.after(5), None);

@@ -18,90 +18,98 @@ pub(crate) struct Remaining {
     /// The calls in `readers`, with one queue per value.
     readers_of: Queues,
     /// For each value, the calls that need it, in invocation order.
-    needing: Queues,
+    calls_needing: Queues,
     /// Failed compare-and-sets (`Precondition::IsNot`), in invocation order.
-    refusing: Queues,
+    failed_cas: Queues,
     /// For each value, the calls that write it, in invocation order.
     writers_of: Queues,
     /// One queue per combination of precondition and effect, in return order.
     equivalents: Queues,
     /// The queue of each call in `equivalents`.
-    kind: Vec<usize>,
+    group: Vec<usize>,
     /// The number of required calls that read the key.
-    pub(crate) looks: usize,
+    pub(crate) required_reads: usize,
 }
 
-const ONLY: usize = 0;
-const OPTIONAL: usize = 1;
+const MAIN_QUEUE: usize = 0;
+const OPTIONAL_QUEUE: usize = 1;
 
 impl Remaining {
     pub(crate) fn new(problem: &Problem) -> Self {
         let calls = &problem.calls;
-        let names = problem.values.names();
-        let mut numbers: Vec<usize> = (0..calls.len()).collect();
-        let in_line = |numbers: &[usize], queues, queue_of: &dyn Fn(&Call) -> Option<usize>| {
-            let members = numbers.iter().filter_map(|&call| {
+        let names = problem.values.id_count();
+        let mut indices: Vec<usize> = (0..calls.len()).collect();
+        let build = |indices: &[usize], queues, queue_of: &dyn Fn(&Call) -> Option<usize>| {
+            let members = indices.iter().filter_map(|&call| {
                 let queue = queue_of(&calls[call])?;
                 Some((queue, call))
             });
             Queues::new(calls.len(), queues, members)
         };
-        let all = in_line(&numbers, 2, &|call| {
-            Some(if call.counts() { ONLY } else { OPTIONAL })
+        let all = build(&indices, 2, &|call| {
+            Some(if call.is_required() {
+                MAIN_QUEUE
+            } else {
+                OPTIONAL_QUEUE
+            })
         });
-        let needing = in_line(&numbers, names, &|call| needs(call).map(ValueId::number));
-        let refusing = in_line(&numbers, 1, &|call| refuses(call).then_some(ONLY));
-        let writers_of = in_line(&numbers, names, &|call| match call.effect {
-            Effect::Set(name) => Some(name.number()),
+        let calls_needing = build(&indices, names, &|call| {
+            required_value(call).map(ValueId::index)
+        });
+        let failed_cas = build(&indices, 1, &|call| {
+            is_failed_cas(call).then_some(MAIN_QUEUE)
+        });
+        let writers_of = build(&indices, names, &|call| match call.effect {
+            Effect::Set(id) => Some(id.index()),
             _ => None,
         });
-        let (kind, kinds) = kinds(calls);
-        numbers.sort_by_key(|&call| {
+        let (group, groups) = group_equivalents(calls);
+        indices.sort_by_key(|&call| {
             (
                 calls[call].until,
                 !calls[call].precedes,
                 calls[call].returned,
             )
         });
-        let members = numbers.iter().map(|&call| (kind[call], call));
-        let equivalents = Queues::new(calls.len(), kinds, members);
-        numbers.sort_by_key(|&call| {
+        let members = indices.iter().map(|&call| (group[call], call));
+        let equivalents = Queues::new(calls.len(), groups, members);
+        indices.sort_by_key(|&call| {
             (
                 calls[call].until,
                 calls[call].returned.is_none(),
                 calls[call].returned,
             )
         });
-        let is_reader = |call: &Call| needs(call).filter(|_| call.is_mandatory());
+        let is_reader = |call: &Call| required_value(call).filter(|_| call.is_mandatory());
         Self {
             all,
-            returns: in_line(&numbers, 1, &|call| (call.until != NEVER).then_some(ONLY)),
-            readers: in_line(&numbers, 1, &|call| is_reader(call).map(|_| ONLY)),
-            readers_of: in_line(&numbers, names, &|call| {
-                is_reader(call).map(ValueId::number)
+            returns: build(&indices, 1, &|call| {
+                (call.until != NEVER).then_some(MAIN_QUEUE)
             }),
-            needing,
-            refusing,
+            readers: build(&indices, 1, &|call| is_reader(call).map(|_| MAIN_QUEUE)),
+            readers_of: build(&indices, names, &|call| is_reader(call).map(ValueId::index)),
+            calls_needing,
+            failed_cas,
             writers_of,
             equivalents,
-            kind,
-            looks: calls.iter().filter(|call| reads_value(call)).count(),
+            group,
+            required_reads: calls.iter().filter(|call| reads_value(call)).count(),
         }
     }
 
-    pub(crate) fn take(&mut self, number: usize, call: &Call) {
+    pub(crate) fn remove(&mut self, index: usize, call: &Call) {
         for queues in self.queues() {
-            queues.take(number);
+            queues.remove(index);
         }
-        self.looks -= usize::from(reads_value(call));
+        self.required_reads -= usize::from(reads_value(call));
     }
 
-    /// Reinserts a call. Calls must be reinserted in the reverse order of [`Self::take`].
-    pub(crate) fn put_back(&mut self, number: usize, call: &Call) {
+    /// Reinserts a call. Calls must be reinserted in the reverse order of [`Self::remove`].
+    pub(crate) fn reinsert(&mut self, index: usize, call: &Call) {
         for queues in self.queues() {
-            queues.put_back(number);
+            queues.reinsert(index);
         }
-        self.looks += usize::from(reads_value(call));
+        self.required_reads += usize::from(reads_value(call));
     }
 
     fn queues(&mut self) -> [&mut Queues; 8] {
@@ -110,8 +118,8 @@ impl Remaining {
             &mut self.returns,
             &mut self.readers,
             &mut self.readers_of,
-            &mut self.needing,
-            &mut self.refusing,
+            &mut self.calls_needing,
+            &mut self.failed_cas,
             &mut self.writers_of,
             &mut self.equivalents,
         ]
@@ -119,12 +127,12 @@ impl Remaining {
 
     /// The earliest invoked call that is not optional.
     pub(crate) fn first(&self) -> Option<usize> {
-        self.all.first(ONLY)
+        self.all.first(MAIN_QUEUE)
     }
 
     /// The earliest invoked optional call.
     pub(crate) fn first_optional(&self) -> Option<usize> {
-        self.all.first(OPTIONAL)
+        self.all.first(OPTIONAL_QUEUE)
     }
 
     /// The next invocation in the same queue.
@@ -134,16 +142,16 @@ impl Remaining {
 
     /// Iterates over the non-optional calls in invocation order.
     pub(crate) fn iter(&self) -> impl Iterator<Item = usize> {
-        self.all.iter(ONLY)
+        self.all.iter(MAIN_QUEUE)
     }
 
     /// Iterates over the optional calls in invocation order.
     pub(crate) fn optional(&self) -> impl Iterator<Item = usize> {
-        self.all.iter(OPTIONAL)
+        self.all.iter(OPTIONAL_QUEUE)
     }
 
     pub(crate) fn first_return(&self) -> Option<usize> {
-        self.returns.first(ONLY)
+        self.returns.first(MAIN_QUEUE)
     }
 
     pub(crate) fn return_after(&self, call: usize) -> Option<usize> {
@@ -151,45 +159,45 @@ impl Remaining {
     }
 
     pub(crate) fn returns(&self) -> impl Iterator<Item = usize> {
-        self.returns.iter(ONLY)
+        self.returns.iter(MAIN_QUEUE)
     }
 
     /// Returns the earliest-returning required call that needs a specific value.
     pub(crate) fn first_reader(&self) -> Option<usize> {
-        self.readers.first(ONLY)
+        self.readers.first(MAIN_QUEUE)
     }
 
-    /// Returns the earliest-returning required call that needs the value `name`.
-    pub(crate) fn first_reader_of(&self, name: ValueId) -> Option<usize> {
-        self.readers_of.first(name.number())
+    /// Returns the earliest-returning required call that needs the value `id`.
+    pub(crate) fn first_reader_of(&self, id: ValueId) -> Option<usize> {
+        self.readers_of.first(id.index())
     }
 
-    /// Iterates over the calls that need the value `name`, in invocation order.
-    pub(crate) fn needing(&self, name: ValueId) -> impl Iterator<Item = usize> {
-        self.needing.iter(name.number())
+    /// Iterates over the calls that need the value `id`, in invocation order.
+    pub(crate) fn calls_needing(&self, id: ValueId) -> impl Iterator<Item = usize> {
+        self.calls_needing.iter(id.index())
     }
 
     /// Iterates over the failed compare-and-sets (`Precondition::IsNot`) in invocation order.
-    pub(crate) fn refusing(&self) -> impl Iterator<Item = usize> {
-        self.refusing.iter(ONLY)
+    pub(crate) fn failed_cas(&self) -> impl Iterator<Item = usize> {
+        self.failed_cas.iter(MAIN_QUEUE)
     }
 
     /// The earliest invoked call that sets this value.
-    pub(crate) fn first_writer_of(&self, name: ValueId) -> Option<usize> {
-        self.writers_of.first(name.number())
+    pub(crate) fn first_writer_of(&self, id: ValueId) -> Option<usize> {
+        self.writers_of.first(id.index())
     }
 
     /// Iterates over the calls that are equivalent to `call` and precede it in return order.
     pub(crate) fn earlier_equivalents(&self, call: usize) -> impl Iterator<Item = usize> {
-        let equivalents = self.equivalents.iter(self.kind[call]);
+        let equivalents = self.equivalents.iter(self.group[call]);
         equivalents.take_while(move |&other| other != call)
     }
 }
 
 /// The value that a call needs. Optional reads need none: they are never placed.
-fn needs(call: &Call) -> Option<ValueId> {
-    match call.needs {
-        Precondition::Is(name) if call.counts() || !call.is_read() => Some(name),
+fn required_value(call: &Call) -> Option<ValueId> {
+    match call.precondition {
+        Precondition::Is(id) if call.is_required() || !call.is_read() => Some(id),
         _ => None,
     }
 }
@@ -198,16 +206,18 @@ fn reads_value(call: &Call) -> bool {
     call.is_mandatory() && !call.is_blind()
 }
 
-fn refuses(call: &Call) -> bool {
-    call.counts() && matches!(call.needs, Precondition::IsNot(_))
+fn is_failed_cas(call: &Call) -> bool {
+    call.is_required() && matches!(call.precondition, Precondition::IsNot(_))
 }
 
 /// Groups calls by precondition and effect. Returns each call's group and the number of groups.
-fn kinds(calls: &[Call]) -> (Vec<usize>, usize) {
-    let mut numbers = BTreeMap::new();
-    let kinds = calls.iter().map(|call| {
-        let next = numbers.len();
-        *numbers.entry((call.needs, call.effect)).or_insert(next)
+fn group_equivalents(calls: &[Call]) -> (Vec<usize>, usize) {
+    let mut indices = BTreeMap::new();
+    let groups = calls.iter().map(|call| {
+        let next = indices.len();
+        *indices
+            .entry((call.precondition, call.effect))
+            .or_insert(next)
     });
-    (kinds.collect(), numbers.len())
+    (groups.collect(), indices.len())
 }

@@ -26,18 +26,18 @@ pub(crate) struct Seen {
     limit: usize,
 }
 
-/// Marks an empty slot. [`bits`] never returns it.
+/// Marks an empty slot. [`key_bits`] never returns it.
 const EMPTY: u128 = 0;
-const SLOTS_MIN: usize = 64;
+const MIN_SLOTS: usize = 64;
 const SET_BITS: u32 = 32;
 /// Maximum number of sets stored per configuration.
-const SETS_MAX: usize = 64;
+const MAX_SETS: usize = 64;
 
 impl Seen {
     /// Creates a table that holds at most `limit` configurations.
     pub(crate) fn new(limit: usize) -> Self {
         Self {
-            slots: vec![EMPTY; SLOTS_MIN],
+            slots: vec![EMPTY; MIN_SLOTS],
             len: 0,
             limit,
         }
@@ -59,37 +59,39 @@ impl Seen {
     /// Adds a configuration with a set. Does nothing if the table or the configuration is at its
     /// limit.
     pub(crate) fn insert(&mut self, configuration: u128, set: Set) {
-        if self.is_full() || self.sets(configuration).count() >= SETS_MAX {
+        if self.is_full() || self.sets(configuration).count() >= MAX_SETS {
             return;
         }
-        self.put(bits(configuration) | u128::from(set.0));
+        self.insert_slot(key_bits(configuration) | u128::from(set.0));
         self.len += 1;
         if self.len * 4 > self.slots.len() * 3 {
             let slots = vec![EMPTY; self.slots.len() * 2];
             for slot in std::mem::replace(&mut self.slots, slots) {
                 if slot != EMPTY {
-                    self.put(slot);
+                    self.insert_slot(slot);
                 }
             }
         }
     }
 
-    fn put(&mut self, content: u128) {
-        let slot = self.places(content).find(|&slot| self.slots[slot] == EMPTY);
-        self.slots[slot.expect("a quarter of the slots is empty")] = content;
+    fn insert_slot(&mut self, content: u128) {
+        let slot = self
+            .probe_sequence(content)
+            .find(|&slot| self.slots[slot] == EMPTY);
+        self.slots[slot.expect("the table always has a free slot")] = content;
     }
 
     /// The sets with which a configuration was added.
     pub(crate) fn sets(&self, configuration: u128) -> impl Iterator<Item = Set> {
-        let bits = bits(configuration);
-        let contents = self.places(bits).map(|slot| self.slots[slot]);
+        let bits = key_bits(configuration);
+        let contents = self.probe_sequence(bits).map(|slot| self.slots[slot]);
         let chain = contents.take_while(|&content| content != EMPTY);
         let same = chain.filter(move |content| content >> SET_BITS == bits >> SET_BITS);
         same.map(|content| Set((content & u128::from(u32::MAX)) as u32))
     }
 
     /// Returns the linear probe sequence for `content`.
-    fn places(&self, content: u128) -> impl Iterator<Item = usize> + use<> {
+    fn probe_sequence(&self, content: u128) -> impl Iterator<Item = usize> + use<> {
         let mask = self.slots.len() - 1;
         let first = (content >> SET_BITS) as usize;
         (0..=mask).map(move |step| first.wrapping_add(step) & mask)
@@ -97,7 +99,7 @@ impl Seen {
 }
 
 /// The bits that identify a configuration in a slot.
-fn bits(configuration: u128) -> u128 {
+fn key_bits(configuration: u128) -> u128 {
     let bits = configuration >> SET_BITS << SET_BITS;
     if bits == EMPTY { 1 << SET_BITS } else { bits }
 }
@@ -123,7 +125,7 @@ mod tests {
         }
     }
 
-    fn seen(limit: usize, configurations: impl Iterator<Item = u128>) -> Seen {
+    fn table_with(limit: usize, configurations: impl Iterator<Item = u128>) -> Seen {
         let mut seen = Seen::new(limit);
         for configuration in configurations {
             seen.insert(configuration, Set(7));
@@ -134,17 +136,17 @@ mod tests {
     #[test]
     fn lookup_works_after_table_grows() {
         let configurations = |from: u128| (from..from + 5_000).map(|number| number << 40);
-        let seen = seen(10_000, configurations(0));
-        let knows = |configuration| seen.sets(configuration).eq([Set(7)]);
-        assert!(configurations(0).all(knows));
-        assert!(!configurations(5_000).any(knows));
+        let seen = table_with(10_000, configurations(0));
+        let contains = |configuration| seen.sets(configuration).eq([Set(7)]);
+        assert!(configurations(0).all(contains));
+        assert!(!configurations(5_000).any(contains));
         assert_eq!(seen.len(), 5_000);
     }
 
     #[test]
     fn full_table_ignores_inserts_and_keeps_entries() {
-        let seen = seen(3, (1..=5).map(|number| number << 40));
-        assert_eq!((seen.len(), seen.slots.len()), (3, SLOTS_MIN));
+        let seen = table_with(3, (1..=5).map(|number| number << 40));
+        assert_eq!((seen.len(), seen.slots.len()), (3, MIN_SLOTS));
         let known = (1..=5).filter(|number| seen.sets(number << 40).next().is_some());
         assert!(known.eq(1..=3));
     }

@@ -11,7 +11,7 @@ impl ValueId {
     pub(crate) const ABSENT: Self = Self(0);
 
     /// Returns the ID as an index.
-    pub(crate) const fn number(self) -> usize {
+    pub(crate) const fn index(self) -> usize {
         self.0
     }
 }
@@ -24,7 +24,7 @@ pub(crate) enum KeyState {
     /// The key does not exist.
     Absent,
     /// The common prefix, `length` bytes long, of the values in `Values::named[first..end]`.
-    Start {
+    Prefix {
         first: usize,
         end: usize,
         length: usize,
@@ -46,7 +46,7 @@ pub(crate) struct Values<'a> {
 
 /// Maximum number of longer values to compare. Beyond this, a value is assumed to be extensible to
 /// one of them.
-const LONGER_MAX: usize = 64;
+const MAX_EXTENSIONS: usize = 64;
 
 impl<'a> Values<'a> {
     /// Indexes the named values. `pieces` are the byte strings that operations append.
@@ -56,20 +56,20 @@ impl<'a> Values<'a> {
         let mut ends: Vec<usize> = (1..=named.len()).collect();
         if !pieces.is_empty() {
             let mut open: Vec<usize> = Vec::new();
-            for number in 0..=named.len() {
-                let next = named.get(number);
+            for index in 0..=named.len() {
+                let next = named.get(index);
                 let ended =
                     |start: &mut usize| !next.is_some_and(|next| next.starts_with(named[*start]));
                 while let Some(start) = open.pop_if(ended) {
                     let length = named[start].len();
-                    let mut longer = named[start + 1..number].iter();
-                    let grows = number - start > LONGER_MAX
-                        || longer.any(|other| pieces.begin(&other[length..]));
+                    let mut longer = named[start + 1..index].iter();
+                    let grows = index - start > MAX_EXTENSIONS
+                        || longer.any(|other| pieces.is_prefix_of(&other[length..]));
                     if grows {
-                        ends[start] = number;
+                        ends[start] = index;
                     }
                 }
-                open.push(number);
+                open.push(index);
             }
         }
         Self {
@@ -80,30 +80,30 @@ impl<'a> Values<'a> {
     }
 
     /// Returns the number of IDs, including the one for a missing key.
-    pub(crate) fn names(&self) -> usize {
+    pub(crate) fn id_count(&self) -> usize {
         self.named.len() + 1
     }
 
     pub(crate) fn all(&self) -> impl Iterator<Item = ValueId> + use<> {
-        (0..self.names()).map(ValueId)
+        (0..self.id_count()).map(ValueId)
     }
 
     /// Returns the ID of a value, which must have been passed to [`Values::new`].
-    pub(crate) fn name(&self, value: Option<&[u8]>) -> ValueId {
+    pub(crate) fn id(&self, value: Option<&[u8]>) -> ValueId {
         let Some(value) = value else {
             return ValueId::ABSENT;
         };
         match self.named.binary_search(&value) {
-            Ok(number) => ValueId(number + 1),
-            Err(_) => unreachable!("{value:?} was to be named"),
+            Ok(index) => ValueId(index + 1),
+            Err(_) => unreachable!("{value:?} was not interned"),
         }
     }
 
-    /// Returns the state of a key that holds the value `name`.
-    pub(crate) fn held(&self, name: ValueId) -> KeyState {
-        match name.0.checked_sub(1) {
+    /// Returns the state of a key that holds the value `id`.
+    pub(crate) fn state_of(&self, id: ValueId) -> KeyState {
+        match id.0.checked_sub(1) {
             None => KeyState::Absent,
-            Some(first) => KeyState::Start {
+            Some(first) => KeyState::Prefix {
                 first,
                 end: self.ends[first],
                 length: self.named[first].len(),
@@ -112,10 +112,10 @@ impl<'a> Values<'a> {
     }
 
     /// Returns the ID of the held value, or `None` if it is not a named value.
-    pub(crate) fn name_of(&self, held: KeyState) -> Option<ValueId> {
-        match held {
+    pub(crate) fn id_of(&self, state: KeyState) -> Option<ValueId> {
+        match state {
             KeyState::Absent => Some(ValueId::ABSENT),
-            KeyState::Start { first, length, .. } => {
+            KeyState::Prefix { first, length, .. } => {
                 (self.named[first].len() == length).then_some(ValueId(first + 1))
             }
             KeyState::Other => None,
@@ -123,29 +123,29 @@ impl<'a> Values<'a> {
     }
 
     /// The value after an append.
-    pub(crate) fn append(&self, held: KeyState, piece: &[u8]) -> KeyState {
-        let (first, end, length) = match held {
+    pub(crate) fn append(&self, state: KeyState, piece: &[u8]) -> KeyState {
+        let (first, end, length) = match state {
             KeyState::Absent => (0, self.named.len(), 0),
-            KeyState::Start { first, end, length } => (first, end, length),
+            KeyState::Prefix { first, end, length } => (first, end, length),
             KeyState::Other => return KeyState::Other,
         };
         // These values share their first `length` bytes, so their suffixes are also sorted.
-        let rests = &self.named[first..end];
+        let candidates = &self.named[first..end];
         let start = |value: &&[u8]| {
             let rest = &value[length..];
             rest[..rest.len().min(piece.len())].cmp(piece)
         };
-        let before = rests.partition_point(|value| start(value).is_lt());
-        let among = rests[before..].partition_point(|value| start(value).is_eq());
-        if among == 0 {
+        let before = candidates.partition_point(|value| start(value).is_lt());
+        let matching = candidates[before..].partition_point(|value| start(value).is_eq());
+        if matching == 0 {
             return KeyState::Other;
         }
-        let made = KeyState::Start {
+        let result = KeyState::Prefix {
             first: first + before,
-            end: first + before + among,
+            end: first + before + matching,
             length: length + piece.len(),
         };
-        self.name_of(made).map_or(made, |name| self.held(name))
+        self.id_of(result).map_or(result, |id| self.state_of(id))
     }
 
     /// Whether the history contains an append.
@@ -153,21 +153,21 @@ impl<'a> Values<'a> {
         !self.pieces.is_empty()
     }
 
-    /// Whether `held` is the value `name` or can be extended to it by appends.
-    pub(crate) fn may_become(&self, held: KeyState, name: ValueId) -> bool {
-        match (held, name.0.checked_sub(1)) {
+    /// Whether `state` is the value `id` or can be extended to it by appends.
+    pub(crate) fn may_become(&self, state: KeyState, id: ValueId) -> bool {
+        match (state, id.0.checked_sub(1)) {
             (KeyState::Absent, None) => true,
-            (KeyState::Absent, Some(number)) => self.pieces.begin(self.named[number]),
-            (KeyState::Start { first, end, .. }, Some(number)) => (first..end).contains(&number),
-            (KeyState::Start { .. }, None) | (KeyState::Other, _) => false,
+            (KeyState::Absent, Some(index)) => self.pieces.is_prefix_of(self.named[index]),
+            (KeyState::Prefix { first, end, .. }, Some(index)) => (first..end).contains(&index),
+            (KeyState::Prefix { .. }, None) | (KeyState::Other, _) => false,
         }
     }
 
-    /// Whether appends can extend `held` to a different named value.
-    pub(crate) fn may_grow(&self, held: KeyState) -> bool {
-        match held {
+    /// Whether appends can extend `state` to a different named value.
+    pub(crate) fn may_grow(&self, state: KeyState) -> bool {
+        match state {
             KeyState::Absent => self.has_appends() && !self.named.is_empty(),
-            KeyState::Start { first, end, length } => {
+            KeyState::Prefix { first, end, length } => {
                 end - first > 1 || self.named[first].len() > length
             }
             KeyState::Other => false,
@@ -175,10 +175,10 @@ impl<'a> Values<'a> {
     }
 
     /// Whether the value must come from a put, because it ends with no appended piece.
-    pub(crate) fn is_written(&self, name: ValueId) -> bool {
-        match name.0.checked_sub(1) {
+    pub(crate) fn is_written(&self, id: ValueId) -> bool {
+        match id.0.checked_sub(1) {
             None => true,
-            Some(number) => !self.pieces.end(self.named[number]),
+            Some(index) => !self.pieces.is_suffix_of(self.named[index]),
         }
     }
 
@@ -187,11 +187,11 @@ impl<'a> Values<'a> {
     pub(crate) fn origins(&self, writes: impl Fn(ValueId) -> bool) -> Vec<Option<ValueId>> {
         let mut origins = vec![None];
         let mut open: Vec<usize> = Vec::new();
-        for number in 0..self.named.len() {
-            while open.pop_if(|start| self.ends[*start] <= number).is_some() {}
+        for index in 0..self.named.len() {
+            while open.pop_if(|start| self.ends[*start] <= index).is_some() {}
             origins.push(open.last().map(|&start| ValueId(start + 1)));
-            if writes(ValueId(number + 1)) {
-                open.push(number);
+            if writes(ValueId(index + 1)) {
+                open.push(index);
             }
         }
         origins
@@ -211,33 +211,33 @@ mod tests {
     fn append_result_is_independent_of_piece_boundaries() {
         let values = values(&["abc", "abd", "x"], &["a", "ab", "b", "bc", "c"]);
         let content = |pieces: &[&str]| {
-            let add = |held, piece: &&str| values.append(held, piece.as_bytes());
+            let add = |state, piece: &&str| values.append(state, piece.as_bytes());
             pieces.iter().fold(KeyState::Absent, add)
         };
-        let abc = values.held(values.name(Some(b"abc")));
+        let abc = values.state_of(values.id(Some(b"abc")));
         assert_eq!(content(&["a", "bc"]), abc);
         assert_eq!(content(&["ab", "c"]), abc);
         assert_eq!(content(&["ab"]), content(&["a", "b"]));
         assert_ne!(content(&["ab"]), content(&["a"]));
         assert_eq!(content(&["ab", "b"]), KeyState::Other);
         assert_eq!(content(&["ab", "b", "c"]), KeyState::Other);
-        assert_eq!(values.name_of(abc), Some(values.name(Some(b"abc"))));
-        assert_eq!(values.name_of(content(&["ab"])), None);
+        assert_eq!(values.id_of(abc), Some(values.id(Some(b"abc"))));
+        assert_eq!(values.id_of(content(&["ab"])), None);
     }
 
     #[test]
     fn may_become_requires_matching_piece() {
         let values = values(&["1", "12", "123", "2", "3"], &["23", "3"]);
-        let name = |value: &str| values.name(Some(value.as_bytes()));
-        let becomes = |from, to| values.may_become(values.held(name(from)), name(to));
+        let id = |value: &str| values.id(Some(value.as_bytes()));
+        let becomes = |from, to| values.may_become(values.state_of(id(from)), id(to));
         assert!(becomes("1", "123") && becomes("12", "123") && becomes("1", "1"));
         assert!(!becomes("2", "12") && !becomes("123", "12") && !becomes("2", "3"));
-        assert!(!values.may_grow(values.held(name("2"))));
-        assert!(values.may_become(KeyState::Absent, name("3")));
-        assert!(!values.may_become(KeyState::Absent, name("12")));
-        assert!(!values.may_become(values.held(name("1")), ValueId::ABSENT));
-        let origins = values.origins(|written| written == name("1"));
-        assert_eq!(origins[name("123").number()], Some(name("1")));
-        assert_eq!(origins[name("2").number()], None);
+        assert!(!values.may_grow(values.state_of(id("2"))));
+        assert!(values.may_become(KeyState::Absent, id("3")));
+        assert!(!values.may_become(KeyState::Absent, id("12")));
+        assert!(!values.may_become(values.state_of(id("1")), ValueId::ABSENT));
+        let origins = values.origins(|written| written == id("1"));
+        assert_eq!(origins[id("123").index()], Some(id("1")));
+        assert_eq!(origins[id("2").index()], None);
     }
 }

@@ -10,7 +10,7 @@ pub struct Budget {
     pub steps: u64,
     /// Maximum number of cached configurations, at up to 100 bytes each. Once the cache is full,
     /// the search continues more slowly until it runs out of steps.
-    pub remembered: usize,
+    pub cache_size: usize,
 }
 
 impl Default for Budget {
@@ -18,7 +18,7 @@ impl Default for Budget {
     fn default() -> Self {
         Self {
             steps: 200_000_000,
-            remembered: 1 << 21,
+            cache_size: 1 << 21,
         }
     }
 }
@@ -71,5 +71,5 @@ pub struct Report {
     /// Total search steps taken.
     pub steps: u64,
     /// Peak number of configurations cached by a single search.
-    pub remembered: usize,
+    pub cache_size: usize,
 }

@@ -28,7 +28,7 @@ pub use stores::STORES;
 pub struct InjectedBug {
     pub name: &'static str,
     /// The name of the replaced rule in [`raft::Rules`].
-    pub of: &'static str,
+    pub replaces: &'static str,
     /// The invariants ("R1" to "R17") known to detect this bug. Which one fails first depends on
     /// the run.
     pub caught_by: &'static [&'static str],
@@ -45,7 +45,7 @@ pub struct InjectedBug {
 pub struct StoreBug {
     pub name: &'static str,
     /// The names of the replaced rules in [`raftstore::Rules`] or [`raft::Rules`].
-    pub of: &'static str,
+    pub replaces: &'static str,
     pub rules: &'static raftstore::Rules,
 }
 
@@ -54,7 +54,7 @@ pub struct StoreBug {
 pub struct SchedulerBug {
     pub name: &'static str,
     /// The name of the replaced rule in [`scheduler::rules::Rules`].
-    pub of: &'static str,
+    pub replaces: &'static str,
     pub rules: &'static scheduler::rules::Rules,
 }
 
@@ -67,32 +67,32 @@ pub const RULE_REGISTRIES: RuleRegistries = RuleRegistries {
 /// Looks up a Raft core bug by name.
 #[must_use]
 pub fn find(name: &str) -> Option<&'static InjectedBug> {
-    CATALOG.iter().find(|broken| broken.name == name)
+    CATALOG.iter().find(|bug| bug.name == name)
 }
 
 /// Returns the store rules for the named Raft or store bug, or `None` if there is no such bug.
 #[must_use]
 pub fn rules(name: &str) -> Option<&'static raftstore::Rules> {
-    let own = || STORES.iter().find(|broken| broken.name == name);
+    let store_bug = || STORES.iter().find(|bug| bug.name == name);
     find(name)
-        .map(|broken| broken.store)
-        .or_else(|| own().map(|broken| broken.rules))
+        .map(|bug| bug.store)
+        .or_else(|| store_bug().map(|bug| bug.rules))
 }
 
 /// Returns the scheduler rules for the named bug, or `None` if there is no such bug.
 #[must_use]
 pub fn scheduler_rules(name: &str) -> Option<&'static scheduler::rules::Rules> {
-    let broken = SCHEDULING.iter().find(|broken| broken.name == name);
-    broken.map(|broken| broken.rules)
+    let bug = SCHEDULING.iter().find(|bug| bug.name == name);
+    bug.map(|bug| bug.rules)
 }
 
 /// Returns `name` with a static lifetime, or `None` if there is no such bug.
 #[must_use]
 pub fn name(name: &str) -> Option<&'static str> {
-    let of_raft = CATALOG.iter().map(|broken| broken.name);
-    let of_stores = STORES.iter().map(|broken| broken.name);
-    let of_scheduler = SCHEDULING.iter().map(|broken| broken.name);
-    let mut names = of_raft.chain(of_stores).chain(of_scheduler);
+    let raft_names = CATALOG.iter().map(|bug| bug.name);
+    let store_names = STORES.iter().map(|bug| bug.name);
+    let scheduler_names = SCHEDULING.iter().map(|bug| bug.name);
+    let mut names = raft_names.chain(store_names).chain(scheduler_names);
     names.find(|known| *known == name)
 }
 
@@ -104,16 +104,19 @@ mod tests {
 
     #[test]
     fn bug_names_are_unique_and_resolvable() {
-        let of_raft = CATALOG.iter().map(|broken| broken.name);
-        let of_stores = STORES.iter().map(|broken| broken.name);
-        let of_scheduler = SCHEDULING.iter().map(|broken| broken.name);
-        let names: Vec<&str> = of_raft.chain(of_stores).chain(of_scheduler).collect();
-        let different: BTreeSet<&str> = names.iter().copied().collect();
-        assert_eq!(different.len(), names.len());
+        let raft_names = CATALOG.iter().map(|bug| bug.name);
+        let store_names = STORES.iter().map(|bug| bug.name);
+        let scheduler_names = SCHEDULING.iter().map(|bug| bug.name);
+        let names: Vec<&str> = raft_names
+            .chain(store_names)
+            .chain(scheduler_names)
+            .collect();
+        let distinct: BTreeSet<&str> = names.iter().copied().collect();
+        assert_eq!(distinct.len(), names.len());
         for name in names {
             assert_eq!(super::name(name), Some(name));
             assert!(rules(name).is_some() != scheduler_rules(name).is_some());
-            assert!(find(name).is_none_or(|broken| broken.name == name));
+            assert!(find(name).is_none_or(|bug| bug.name == name));
         }
         assert!(rules("no such rule").is_none() && scheduler_rules("none").is_none());
         assert_eq!(super::name("no such rule"), None);

@@ -4,12 +4,12 @@ use scheduler::rules::{CORRECT, HeartbeatVerdict, MoveVerdict, Rules};
 
 use crate::SchedulerBug;
 
-macro_rules! broken {
+macro_rules! bugs {
     ($($name:ident: $of:ident = $wrong:expr;)*) => {
         /// All injected scheduler bugs.
         pub static SCHEDULING: &[SchedulerBug] = &[$(SchedulerBug {
             name: stringify!($name),
-            of: stringify!($of),
+            replaces: stringify!($of),
             rules: {
                 static RULES: Rules = Rules {
                     $of: $wrong,
@@ -21,7 +21,7 @@ macro_rules! broken {
     };
 }
 
-broken! {
+bugs! {
     any_heartbeat_is_believed: check_heartbeat = |_| HeartbeatVerdict::Fresh;
     any_difference_is_worth_a_move: is_worth_moving = |check| {
         if check.source > check.target {

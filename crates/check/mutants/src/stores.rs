@@ -3,7 +3,8 @@
 use raftstore::{
     CORRECT, Rules,
     rules::{
-        AnswerCheck, AnswerVerdict, Carrier, Cleared, Flush, OwnRow, SessionVerdict, decide_answer,
+        ClearScope, CopyReason, Flush, PeerRow, ReplyCheck, ReplyVerdict, SessionVerdict,
+        decide_reply,
     },
 };
 use types::raft::{LogPosition, MessageKind};
@@ -12,11 +13,11 @@ use crate::StoreBug;
 
 mod crashes;
 
-macro_rules! broken {
+macro_rules! bugs {
     ($($name:ident: $of:literal { $($rule:ident: $wrong:expr),+ $(,)? })*) => {
         pub static STORES: &[StoreBug] = &[$(StoreBug {
             name: stringify!($name),
-            of: $of,
+            replaces: $of,
             rules: {
                 static RULES: Rules = Rules {
                     $($rule: $wrong,)+
@@ -28,22 +29,22 @@ macro_rules! broken {
     };
 }
 
-broken! {
+bugs! {
     keys_not_checked_again: "recheck" { recheck: |_| Ok(()) }
-    every_operation_is_new: "judge_session" { judge_session: |_| SessionVerdict::New }
-    operations_forgotten: "remembers_result" { remembers_result: |_| false }
-    snapshot_without_sessions: "carries_sessions" {
-        carries_sessions: |by| by != Carrier::Snapshot,
+    every_operation_is_new: "check_session" { check_session: |_| SessionVerdict::New }
+    operations_forgotten: "records_result" { records_result: |_| false }
+    snapshot_without_sessions: "copies_sessions" {
+        copies_sessions: |by| by != CopyReason::Snapshot,
     }
     snapshot_without_data: "installs_pairs" { installs_pairs: |_| false }
-    split_without_sessions: "carries_sessions" { carries_sessions: |by| by != Carrier::Split }
+    split_without_sessions: "copies_sessions" { copies_sessions: |by| by != CopyReason::Split }
     applies_out_of_order: "next_to_apply" {
         next_to_apply: |nth, count| (nth ^ 1).min(count - 1),
     }
-    answers_by_index_alone: "decide_answer" { decide_answer: by_index }
-    answers_whoever_is_first: "decide_answer" { decide_answer: whoever_is_first }
-    results_not_told: "decide_answer" { decide_answer: no_results }
-    losses_not_told: "decide_answer" { decide_answer: no_losses }
+    answers_by_index_alone: "decide_reply" { decide_reply: match_by_index_only }
+    answers_whoever_is_first: "decide_reply" { decide_reply: reply_to_oldest_waiter }
+    results_not_told: "decide_reply" { decide_reply: drop_results }
+    losses_not_told: "decide_reply" { decide_reply: drop_stale_errors }
     leaves_without_a_word: "final_reply" { final_reply: |_| None }
     leader_not_named: "leader_hint" { leader_hint: |_| None }
     vote_requests_not_sent: "is_sent" { is_sent: |kind| kind != MessageKind::RequestVote }
@@ -77,11 +78,11 @@ broken! {
     range_not_claimed: "updates_range_map" { updates_range_map: |is_first| !is_first }
     clears_every_key: "data_to_clear" {
         data_to_clear: |is_initialized| {
-            if is_initialized { Cleared::OwnPairs } else { Cleared::WholeRange }
+            if is_initialized { ClearScope::OwnPairs } else { ClearScope::WholeRange }
         },
     }
     apply_state_outlives_its_peer: "is_deleted_with_peer" {
-        is_deleted_with_peer: |row| row != OwnRow::ApplyState,
+        is_deleted_with_peer: |row| row != PeerRow::ApplyState,
     }
     compaction_not_carried_out: "may_compact" { may_compact: |_| false }
     length_not_checked: "is_too_long" { is_too_long: |_, _| false }
@@ -95,41 +96,41 @@ broken! {
     applies_once_more: "resumes_after" {
         resumes_after: |truncated, applied| applied.prev().max(truncated),
     }
-    indexes_behind_its_log: "check_prev" { raft: &crashes::INDEXES_BEHIND_ITS_LOG }
-    subtracts_below_its_base: "check_prev" { raft: &crashes::SUBTRACTS_BELOW_ITS_BASE }
+    indexes_behind_its_log: "check_prev" { raft: &crashes::INDEX_INTO_COMPACTED_LOG }
+    subtracts_below_its_base: "check_prev" { raft: &crashes::PREV_OFFSET_UNDERFLOW }
     missing_term_is_fatal: "check_prev" { raft: &crashes::MISSING_TERM_IS_FATAL }
-    members_not_read: "members_at_start" { raft: &crashes::MEMBERS_NOT_READ }
-    next_below_its_base: "next_after_refusal" { raft: &crashes::NEXT_BELOW_ITS_BASE }
+    members_not_read: "members_at_start" { raft: &crashes::MEMBERSHIP_NOT_LOADED }
+    next_below_its_base: "next_after_rejection" { raft: &crashes::NEXT_OFFSET_UNDERFLOW }
 }
 
 /// A client receives the result of the entry that overwrote its proposal.
-fn by_index(check: &AnswerCheck) -> AnswerVerdict {
-    if check.place.index == check.at.index {
-        AnswerVerdict::Result
+fn match_by_index_only(check: &ReplyCheck) -> ReplyVerdict {
+    if check.proposed_at.index == check.at.index {
+        ReplyVerdict::Result
     } else {
-        decide_answer(check)
+        decide_reply(check)
     }
 }
 
 /// The oldest waiting client gets the result.
-fn whoever_is_first(check: &AnswerCheck) -> AnswerVerdict {
-    if check.place.index <= check.at.index {
-        AnswerVerdict::Result
+fn reply_to_oldest_waiter(check: &ReplyCheck) -> ReplyVerdict {
+    if check.proposed_at.index <= check.at.index {
+        ReplyVerdict::Result
     } else {
-        decide_answer(check)
+        decide_reply(check)
     }
 }
 
-fn no_results(check: &AnswerCheck) -> AnswerVerdict {
-    match decide_answer(check) {
-        AnswerVerdict::Result => AnswerVerdict::Forgotten,
+fn drop_results(check: &ReplyCheck) -> ReplyVerdict {
+    match decide_reply(check) {
+        ReplyVerdict::Result => ReplyVerdict::NoReply,
         verdict => verdict,
     }
 }
 
-fn no_losses(check: &AnswerCheck) -> AnswerVerdict {
-    match decide_answer(check) {
-        AnswerVerdict::Stale => AnswerVerdict::Forgotten,
+fn drop_stale_errors(check: &ReplyCheck) -> ReplyVerdict {
+    match decide_reply(check) {
+        ReplyVerdict::Stale => ReplyVerdict::NoReply,
         verdict => verdict,
     }
 }

@@ -26,20 +26,20 @@ use types::{
 
 type Sim = Simulation<Server>;
 
-fn path(name: &str) -> PathBuf {
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../tests/fixtures");
-    PathBuf::from(folder).join(name)
+fn fixture_path(name: &str) -> PathBuf {
+    let dir = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../tests/fixtures");
+    PathBuf::from(dir).join(name)
 }
 
 fn read(name: &str) -> Vec<u8> {
-    std::fs::read(path(name)).expect("the fixture is there")
+    std::fs::read(fixture_path(name)).expect("failed to read fixture")
 }
 
-/// Reads a fixture, first regenerating it with `made` if `UPDATE_FIXTURES` is set.
-fn fixture(name: &str, made: impl FnOnce() -> Vec<u8>) -> Vec<u8> {
+/// Reads a fixture, first regenerating it with `generate` if `UPDATE_FIXTURES` is set.
+fn fixture(name: &str, generate: impl FnOnce() -> Vec<u8>) -> Vec<u8> {
     if std::env::var_os("UPDATE_FIXTURES").is_some() {
-        std::fs::create_dir_all(path("")).expect("a folder for fixtures");
-        std::fs::write(path(name), made()).expect("the fixture can be written");
+        std::fs::create_dir_all(fixture_path("")).expect("failed to create fixture directory");
+        std::fs::write(fixture_path(name), generate()).expect("failed to write fixture");
     }
     read(name)
 }
@@ -61,10 +61,10 @@ fn config() -> SimulationConfig {
 }
 
 /// Runs a sample of user actions, including a conductor reload.
-fn run() -> Sim {
+fn run_sample_actions() -> Sim {
     let mut sim = Sim::with_setup(config(), RULE_REGISTRIES);
     let act = |sim: &mut Sim, action: Action| {
-        sim.act(action).expect("a possible action");
+        sim.act(action).expect("action should be valid");
     };
     sim.run_ms(1_500);
     let command = Command::put("key", "value");
@@ -99,7 +99,7 @@ fn run() -> Sim {
     ];
     act(&mut sim, Action::Partition { groups });
     let (from, to) = (StoreId::new(1), StoreId::new(2));
-    let plan = Some(LinkPlan::of(sim.conductor().settings()));
+    let plan = Some(LinkPlan::from_settings(sim.conductor().settings()));
     act(&mut sim, Action::Link { from, to, plan });
     let (name, value) = ("loss_permille".to_owned(), 50);
     act(&mut sim, Action::Set { name, value });
@@ -110,7 +110,7 @@ fn run() -> Sim {
 }
 
 /// Formats one line per segment end. Type names are omitted because they may change.
-fn lines(ends: &[SegmentEnd]) -> String {
+fn format_hashes(ends: &[SegmentEnd]) -> String {
     let mut text = String::new();
     for end in ends {
         let (event, now) = (end.event, end.now.get());
@@ -120,10 +120,11 @@ fn lines(ends: &[SegmentEnd]) -> String {
             text,
             "{segment}.{seq} at {now}: {run:016x} {conductor:016x}"
         )
-        .expect("a string");
+        .expect("writing to a String cannot fail");
         for store in &end.stores {
-            let (id, life) = (store.store.get(), store.incarnation.get());
-            write!(text, " {id}.{life}={:016x}", store.state).expect("a string");
+            let (id, incarnation) = (store.store.get(), store.incarnation.get());
+            write!(text, " {id}.{incarnation}={:016x}", store.state)
+                .expect("writing to a String cannot fail");
         }
         text.push('\n');
     }
@@ -132,23 +133,27 @@ fn lines(ends: &[SegmentEnd]) -> String {
 
 #[test]
 fn old_recording_replays_to_same_hashes() {
-    let bytes = fixture("run.recording", || run().recording().to_vec());
-    let recording = Recording::decode(&bytes).expect("the recording can be read");
-    let replayed = replay_nodes::<Server>(&recording, &RULE_REGISTRIES).expect("it replays");
-    let found = lines(&replayed.segments);
-    let wanted = fixture("run.hashes", || found.clone().into_bytes());
-    assert_eq!(found, String::from_utf8_lossy(&wanted));
+    let bytes = fixture("run.recording", || {
+        run_sample_actions().recording().to_vec()
+    });
+    let recording = Recording::decode(&bytes).expect("failed to decode recording");
+    let replayed = replay_nodes::<Server>(&recording, &RULE_REGISTRIES).expect("replay diverged");
+    let found = format_hashes(&replayed.segments);
+    let expected = fixture("run.hashes", || found.clone().into_bytes());
+    assert_eq!(found, String::from_utf8_lossy(&expected));
 }
 
 #[test]
 fn old_saved_cluster_resumes_to_same_hashes() {
-    let bytes = fixture("cluster.saved", || run().conductor().saved().encode());
-    let saved = SavedCluster::decode(&bytes).expect("the saved cluster can be read");
-    assert!(saved.encode() == bytes, "it is written as it was read");
+    let bytes = fixture("cluster.saved", || {
+        run_sample_actions().conductor().saved().encode()
+    });
+    let saved = SavedCluster::decode(&bytes).expect("failed to decode saved cluster");
+    assert!(saved.encode() == bytes, "encoding should round-trip");
     let mut sim = Sim::with_setup(config(), RULE_REGISTRIES);
     sim.reload_from(saved);
     sim.run_ms(3_000);
-    let found = lines(&[sim.end()]);
-    let wanted = fixture("cluster.hashes", || found.clone().into_bytes());
-    assert_eq!(found, String::from_utf8_lossy(&wanted));
+    let found = format_hashes(&[sim.end()]);
+    let expected = fixture("cluster.hashes", || found.clone().into_bytes());
+    assert_eq!(found, String::from_utf8_lossy(&expected));
 }

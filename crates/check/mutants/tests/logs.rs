@@ -26,9 +26,11 @@ const MESSAGES: u64 = 250;
 /// Number of messages in a run that should trigger a bug.
 const BUG_SEARCH_MESSAGES: u64 = 3_000;
 
-fn number(name: &str, usual: u64) -> u64 {
+fn env_u64(name: &str, default: u64) -> u64 {
     let value = std::env::var(name).ok();
-    value.and_then(|value| value.parse().ok()).unwrap_or(usual)
+    value
+        .and_then(|value| value.parse().ok())
+        .unwrap_or(default)
 }
 
 /// Checks the files as one log and returns the report.
@@ -43,24 +45,26 @@ fn check<'a>(files: impl IntoIterator<Item = &'a str>) -> Report {
 }
 
 /// Returns the false positive or the skipped check in a report on a correct run, if any.
-fn wrong(report: &Report) -> Option<String> {
+fn find_false_positive(report: &Report) -> Option<String> {
     let found = report.proof.as_ref().map(|proof| format!("{proof:?}"));
-    let doubts = report
+    let skipped = report
         .sections
         .iter()
         .filter(|section| section.title.key == "report-not-checked");
-    found.or_else(|| doubts.map(|section| format!("{section:?}")).next())
+    found.or_else(|| skipped.map(|section| format!("{section:?}")).next())
 }
 
 /// Splits the log into one file per server, in reverse order.
-fn by_server(log: &str) -> Vec<String> {
+fn split_by_server(log: &str) -> Vec<String> {
     let mut files = BTreeMap::<&str, String>::new();
     for line in log.lines() {
         let id = line
             .split("\"id\":")
             .nth(1)
             .and_then(|rest| rest.split(',').next());
-        let file = files.entry(id.expect("a state line")).or_default();
+        let file = files
+            .entry(id.expect("line should have an id"))
+            .or_default();
         *file += line;
         file.push('\n');
     }
@@ -68,7 +72,7 @@ fn by_server(log: &str) -> Vec<String> {
 }
 
 /// Randomly drops lines and optional fields from the log.
-fn with_gaps(log: &str, seed: u64) -> String {
+fn drop_random_parts(log: &str, seed: u64) -> String {
     let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
     let kept = 1 + rng.next_u64() % 9;
     let fields = [
@@ -97,28 +101,28 @@ fn with_gaps(log: &str, seed: u64) -> String {
 }
 
 /// Randomly interleaves the lines of two runs, preserving the order within each.
-fn at_once(one: &str, other: &str, seed: u64) -> String {
+fn interleave(left: &str, right: &str, seed: u64) -> String {
     let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
-    let (mut one, mut other) = (one.lines().peekable(), other.lines().peekable());
+    let (mut left, mut right) = (left.lines().peekable(), right.lines().peekable());
     // Vary the start offset and the relative speed of the runs.
     let (begin, share) = (rng.next_u64() % 60, 1 + rng.next_u64() % 9);
-    let mut text: String = one
+    let mut text: String = left
         .by_ref()
         .take(begin as usize)
         .collect::<Vec<_>>()
         .join("\n");
-    while one.peek().is_some() || other.peek().is_some() {
+    while left.peek().is_some() || right.peek().is_some() {
         let first = rng.next_u64() % 10 < share;
-        let next = if first { one.next() } else { other.next() };
+        let next = if first { left.next() } else { right.next() };
         text.extend(next.map(|line| format!("\n{line}")));
     }
     text
 }
 
-fn judge_correct_rules(first: u64, seeds: u64) {
-    let (first, seeds) = (number("BUG_SEED", first), number("LOG_SEEDS", seeds));
-    let todo = (first..first + seeds).collect();
-    let failures = on_two_threads(todo, |seed: u64| {
+fn check_correct_rules(first: u64, seeds: u64) {
+    let (first, seeds) = (env_u64("BUG_SEED", first), env_u64("LOG_SEEDS", seeds));
+    let seed_list = (first..first + seeds).collect();
+    let failures = on_two_threads(seed_list, |seed: u64| {
         let presets = Preset::ALL;
         let preset = presets[usize::try_from(seed).unwrap_or(0) % presets.len()];
         let log = trial::state_lines(&Trial {
@@ -126,10 +130,10 @@ fn judge_correct_rules(first: u64, seeds: u64) {
             ..Trial::new(seed, preset)
         });
         let whole = check([log.as_str()]);
-        let files = by_server(&log);
-        let apart = check(files.iter().map(String::as_str));
-        let gaps = check([with_gaps(&log, seed).as_str()]);
-        let found = wrong(&whole).or_else(|| wrong(&apart));
+        let files = split_by_server(&log);
+        let split = check(files.iter().map(String::as_str));
+        let gaps = check([drop_random_parts(&log, seed).as_str()]);
+        let found = find_false_positive(&whole).or_else(|| find_false_positive(&split));
         // Missing fields may disable some checks, but must not cause a false positive.
         let found = found.or_else(|| gaps.proof.map(|proof| format!("with gaps: {proof:?}")));
         // Concurrent tests share server names but have different incarnations.
@@ -138,10 +142,10 @@ fn judge_correct_rules(first: u64, seeds: u64) {
             ..Trial::new(seed + 1_000_000, preset)
         });
         let other = other.replace("\"life\":", "\"life\":9");
-        let both = check([at_once(&log, &other, seed).as_str()]);
-        let found = found.or_else(|| both.proof.map(|proof| format!("at once: {proof:?}")));
-        let is_judged = whole.verdict == Verdict::Sound;
-        let found = found.or_else(|| (!is_judged).then(|| "nothing was judged".to_owned()));
+        let both = check([interleave(&log, &other, seed).as_str()]);
+        let found = found.or_else(|| both.proof.map(|proof| format!("interleaved: {proof:?}")));
+        let is_checked = whole.verdict == Verdict::Clean;
+        let found = found.or_else(|| (!is_checked).then(|| "nothing was checked".to_owned()));
         found.map(|found| format!("seed {seed}, {}: {found}", preset.name()))
     });
     let failures: Vec<String> = failures.into_iter().flatten().collect();
@@ -155,17 +159,17 @@ fn judge_correct_rules(first: u64, seeds: u64) {
 
 #[test]
 fn correct_logs_have_no_violations() {
-    judge_correct_rules(0, 150);
+    check_correct_rules(0, 150);
 }
 
 #[test]
-#[ignore = "further seeds"]
+#[ignore = "slow: more seeds"]
 fn correct_logs_have_no_violations_on_more_seeds() {
-    judge_correct_rules(150, 1_850);
+    check_correct_rules(150, 1_850);
 }
 
 /// The injected bugs that are detectable from a log within a few seeds.
-const SHOWN: [&str; 18] = [
+const DETECTABLE_BUGS: [&str; 18] = [
     "vote_cleared_in_the_same_term",
     "votes_for_everybody",
     "logs_not_compared",
@@ -188,10 +192,10 @@ const SHOWN: [&str; 18] = [
 /// Maximum number of seeds to try per bug.
 const SEEDS: u64 = 60;
 /// A bug that few logs reveal, and a seed known to reveal it.
-const RARELY_SHOWN: (&str, u64) = ("entries_accepted_before_they_are_durable", 39);
+const RARE_BUG_SEED: (&str, u64) = ("entries_accepted_before_they_are_durable", 39);
 
 /// Returns the invariants that the log checker may report first for this bug.
-fn rules(bug: &InjectedBug) -> Vec<&'static str> {
+fn expected_invariants(bug: &InjectedBug) -> Vec<&'static str> {
     let mut rules = bug.caught_by.to_vec();
     // Logs do not record disk contents, so R6 shows up only as a lost committed entry.
     if rules.contains(&"R6") {
@@ -215,8 +219,8 @@ fn rules(bug: &InjectedBug) -> Vec<&'static str> {
 }
 
 /// Tries seeds until a log shows a violation, and returns the violated invariant.
-fn hunt(bug: &InjectedBug) -> Option<String> {
-    let (rare, seed) = RARELY_SHOWN;
+fn find_violation(bug: &InjectedBug) -> Option<String> {
+    let (rare, seed) = RARE_BUG_SEED;
     let first = if bug.name == rare { seed } else { 0 };
     (first..first + SEEDS).find_map(|seed| {
         let log = trial::state_lines(&Trial {
@@ -232,11 +236,17 @@ fn hunt(bug: &InjectedBug) -> Option<String> {
 
 #[test]
 fn buggy_logs_report_expected_invariant() {
-    let bugs = SHOWN.iter().filter_map(|name| mutants::find(name));
-    let found = on_two_threads(bugs.collect(), |bug| (bug, hunt(bug)));
-    assert_eq!(found.len(), SHOWN.len());
+    let bugs = DETECTABLE_BUGS
+        .iter()
+        .filter_map(|name| mutants::find(name));
+    let found = on_two_threads(bugs.collect(), |bug| (bug, find_violation(bug)));
+    assert_eq!(found.len(), DETECTABLE_BUGS.len());
     for (bug, rule) in found {
-        let rule = rule.unwrap_or_else(|| panic!("{}: no log shows it", bug.name));
-        assert!(rules(bug).contains(&rule.as_str()), "{}: {rule}", bug.name);
+        let rule = rule.unwrap_or_else(|| panic!("{}: not detected in any log", bug.name));
+        assert!(
+            expected_invariants(bug).contains(&rule.as_str()),
+            "{}: {rule}",
+            bug.name
+        );
     }
 }

@@ -28,7 +28,7 @@ const SEEDS: u64 = 300;
 const BUG_SEARCH_MESSAGES: u64 = 4_000;
 
 /// The first seed that triggers each rare bug. Other bugs are triggered within the first few seeds.
-const SEEDS_OF_RARE_BUGS: [(&str, u64); 10] = [
+const RARE_BUG_SEEDS: [(&str, u64); 10] = [
     ("snapshot_keeps_the_old_log", 32),
     ("old_votes_count", 31),
     ("transfer_never_ends", 20),
@@ -42,18 +42,18 @@ const SEEDS_OF_RARE_BUGS: [(&str, u64); 10] = [
 ];
 
 fn known_seed(bug: &InjectedBug) -> u64 {
-    let mut rare = SEEDS_OF_RARE_BUGS.iter();
+    let mut rare = RARE_BUG_SEEDS.iter();
     rare.find(|(name, _)| *name == bug.name)
         .map_or(1, |(_, seed)| *seed)
 }
 
 /// Returns the seed set in `BUG_SEED`, if any.
-fn wanted_seed() -> Option<u64> {
+fn seed_from_env() -> Option<u64> {
     std::env::var("BUG_SEED").ok()?.parse().ok()
 }
 
 /// Derives a seed from the hash of the current commit.
-fn fresh_seed() -> u64 {
+fn commit_seed() -> u64 {
     let head = Command::new("git").args(["rev-parse", "HEAD"]).output();
     let hash = head.map(|output| String::from_utf8_lossy(&output.stdout).into_owned());
     let digits = hash
@@ -67,19 +67,19 @@ fn fresh_seed() -> u64 {
 
 /// Looks for a seed with which an invariant catches a bug. If there is none, returns how the last
 /// run ended.
-#[expect(clippy::print_stdout, reason = "people compare the invariants")]
-fn hunt(broken: &InjectedBug, first: u64) -> Result<(), String> {
+#[expect(clippy::print_stdout, reason = "prints the violated invariant")]
+fn find_failing_seed(bug: &InjectedBug, first: u64) -> Result<(), String> {
     let mut end = "every run passed".to_owned();
     for seed in (0..SEEDS).map(|nth| first + nth) {
         let trial = Trial {
-            rules: broken.rules,
+            rules: bug.rules,
             messages: BUG_SEARCH_MESSAGES,
             strict: false,
-            has_wide_drift: broken.name == "lease_without_a_margin",
-            ..Trial::new(seed, broken.preset)
+            has_wide_drift: bug.name == "lease_without_a_margin",
+            ..Trial::new(seed, bug.preset)
         };
         if let Err(failure) = trial::run(&trial) {
-            end = format!("{}: {failure}", broken.name);
+            end = format!("{}: {failure}", bug.name);
             if matches!(failure.reason, Reason::Violation(_)) {
                 println!("{end}");
                 return Ok(());
@@ -90,14 +90,14 @@ fn hunt(broken: &InjectedBug, first: u64) -> Result<(), String> {
 }
 
 /// Searches for a failing seed for every bug, or only for the one named in `BUG`.
-fn hunt_all(first: impl Fn(&InjectedBug) -> u64 + Sync) {
+fn assert_all_bugs_caught(first: impl Fn(&InjectedBug) -> u64 + Sync) {
     let only = std::env::var("BUG").ok();
-    let wanted = |broken: &&InjectedBug| only.as_ref().is_none_or(|name| name == broken.name);
-    let todo: Vec<&InjectedBug> = CATALOG.iter().filter(wanted).collect();
-    assert!(!todo.is_empty(), "no injected bug is called {only:?}");
-    let caught = on_two_threads(todo, |broken| {
-        let first = wanted_seed().unwrap_or_else(|| first(broken));
-        hunt(broken, first).map_err(|end| format!("from seed {first}: {end}"))
+    let is_selected = |bug: &&InjectedBug| only.as_ref().is_none_or(|name| name == bug.name);
+    let cases: Vec<&InjectedBug> = CATALOG.iter().filter(is_selected).collect();
+    assert!(!cases.is_empty(), "no injected bug is named {only:?}");
+    let caught = on_two_threads(cases, |bug| {
+        let first = seed_from_env().unwrap_or_else(|| first(bug));
+        find_failing_seed(bug, first).map_err(|end| format!("from seed {first}: {end}"))
     });
     let missed: Vec<String> = caught.into_iter().filter_map(Result::err).collect();
     assert!(missed.is_empty(), "{missed:#?}");
@@ -105,7 +105,7 @@ fn hunt_all(first: impl Fn(&InjectedBug) -> u64 + Sync) {
 
 #[test]
 fn every_bug_is_caught_within_300_seeds() {
-    hunt_all(known_seed);
+    assert_all_bugs_caught(known_seed);
 }
 
 #[test]
@@ -122,31 +122,31 @@ fn allowed_clock_drift_causes_no_stale_reads() {
 }
 
 #[test]
-#[ignore = "further seeds"]
+#[ignore = "slow: more seeds"]
 fn every_bug_is_caught_with_commit_seeds() {
-    let first = fresh_seed();
-    hunt_all(|_| first);
+    let first = commit_seed();
+    assert_all_bugs_caught(|_| first);
 }
 
 #[test]
 fn correct_rules_pass() {
     // The simulator's own tests cover hundreds more seeds.
-    none_is_caught(0..SEEDS / 20);
+    assert_correct_rules_pass(0..SEEDS / 20);
 }
 
 #[test]
-#[ignore = "further seeds"]
+#[ignore = "slow: more seeds"]
 fn correct_rules_pass_on_more_seeds() {
-    none_is_caught(SEEDS / 20..SEEDS);
+    assert_correct_rules_pass(SEEDS / 20..SEEDS);
 }
 
 /// Asserts that the correct rules pass on the given offsets from this commit's seed.
-fn none_is_caught(seeds: Range<u64>) {
-    let first = wanted_seed().unwrap_or_else(fresh_seed);
-    let todo = seeds
+fn assert_correct_rules_pass(seeds: Range<u64>) {
+    let first = seed_from_env().unwrap_or_else(commit_seed);
+    let cases = seeds
         .flat_map(|nth| Preset::ALL.map(|preset| (nth, preset)))
         .collect();
-    let failures = on_two_threads(todo, |(nth, preset)| {
+    let failures = on_two_threads(cases, |(nth, preset)| {
         trial::run(&Trial::new(first + nth, preset))
             .err()
             .map(|failure| failure.to_string())

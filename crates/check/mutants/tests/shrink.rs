@@ -1,10 +1,10 @@
-//! Failing runs can be made smaller. The smaller run breaks the same invariant, and passes with the
-//! correct rules.
+//! Tests shrinking of failing runs. The shrunk run must violate the same invariant, and must pass
+//! with the correct rules.
 //!
 //! The test writes the table `target/shrunk.md`. `BUG=name` shrinks the runs of one bug, and
-//! `-- --ignored` those of many.
+//! `-- --ignored` covers more bugs.
 
-// A test may ask its environment; the crate itself may not.
+// Unlike the crate itself, tests may read environment variables.
 #![allow(clippy::disallowed_methods)]
 
 mod support;
@@ -15,34 +15,34 @@ use simulator::group::trial::{self, Reason, Trial, shrink_trial};
 
 use support::{on_two_threads, write_file};
 
-/// How many runs a shrinking may take.
-const BUDGET: u32 = 1_500;
-/// A run that is worth shrinking has so many events.
-const LONG: u64 = 3_000;
-/// Among how many seeds a long run is looked for.
+/// Maximum number of runs per shrink.
+const MAX_SHRINK_RUNS: u32 = 1_500;
+/// Minimum number of events in a run that is worth shrinking.
+const MIN_EVENTS: u64 = 3_000;
+/// Maximum number of seeds to try when searching for a long failing run.
 const SEEDS: u64 = 100;
 
-fn hunted(broken: &InjectedBug, seed: u64) -> Trial {
+fn trial_for(bug: &InjectedBug, seed: u64) -> Trial {
     Trial {
-        rules: broken.rules,
+        rules: bug.rules,
         messages: 4_000,
         strict: false,
-        ..Trial::new(seed, broken.preset)
+        ..Trial::new(seed, bug.preset)
     }
 }
 
-/// The first seed whose run breaks an invariant after many events.
-fn long_failure(broken: &InjectedBug) -> Option<Trial> {
-    let mut trials = (1..=SEEDS).map(|seed| hunted(broken, seed));
+/// Returns the first trial that violates an invariant after at least [`MIN_EVENTS`] events.
+fn find_long_failure(bug: &InjectedBug) -> Option<Trial> {
+    let mut trials = (1..=SEEDS).map(|seed| trial_for(bug, seed));
     trials.find(|trial| {
         let failure = trial::run(trial).err();
         failure.is_some_and(|failure| {
-            matches!(failure.reason, Reason::Violation(_)) && failure.event.seq >= LONG
+            matches!(failure.reason, Reason::Violation(_)) && failure.event.seq >= MIN_EVENTS
         })
     })
 }
 
-/// A run before and after.
+/// One row of the report: a run's size before and after shrinking.
 struct Row {
     name: &'static str,
     seed: u64,
@@ -53,27 +53,27 @@ struct Row {
     tries: u32,
 }
 
-/// Nothing where no run of the rule is long.
-fn shrunk(broken: &'static InjectedBug) -> Option<Row> {
-    let trial = long_failure(broken)?;
-    let (fixed, shrunk, failure) = shrink_trial(&trial, BUDGET)
-        .unwrap_or_else(|| panic!("{}: {trial:?} cannot be shrunk", broken.name));
-    let again = trial::run_again(&trial, &fixed).expect_err("it still fails");
+/// Shrinks a long failing run of this bug. Returns `None` if no such run is found.
+fn shrink_failure(bug: &'static InjectedBug) -> Option<Row> {
+    let trial = find_long_failure(bug)?;
+    let (fixed, shrunk, failure) = shrink_trial(&trial, MAX_SHRINK_RUNS)
+        .unwrap_or_else(|| panic!("{}: {trial:?} cannot be shrunk", bug.name));
+    let again = trial::run_again(&trial, &fixed).expect_err("the shrunk run should still fail");
     let (Reason::Violation(before), Reason::Violation(after)) = (&failure.reason, &again.reason)
     else {
-        panic!("{}: {failure} became {again}", broken.name);
+        panic!("{}: {failure} became {again}", bug.name);
     };
-    assert_eq!(before.invariant, after.invariant, "{}", broken.name);
-    assert_eq!(again.event.seq, shrunk.events, "{}", broken.name);
+    assert_eq!(before.invariant, after.invariant, "{}", bug.name);
+    assert_eq!(again.event.seq, shrunk.events, "{}", bug.name);
     let correct = Trial {
         rules: &CORRECT,
         ..trial
     };
     if let Err(failure) = trial::run_again(&correct, &fixed) {
-        panic!("{}: the correct rules fail too: {failure}", broken.name);
+        panic!("{}: the correct rules fail too: {failure}", bug.name);
     }
     Some(Row {
-        name: broken.name,
+        name: bug.name,
         seed: trial.seed,
         invariant: before.invariant.number(),
         before: failure.event.seq,
@@ -83,7 +83,7 @@ fn shrunk(broken: &'static InjectedBug) -> Option<Row> {
     })
 }
 
-/// The table for people, in `target/shrunk.md`.
+/// Writes the report to `target/shrunk.md`.
 fn write_table(rows: &[Row]) {
     let mut table = "| injected bug | caught by | seed | events | shrunk to | steps left \
                      | tries |\n\
@@ -99,21 +99,21 @@ fn write_table(rows: &[Row]) {
     write_file("shrunk.md", &table);
 }
 
-/// Of how many seeds each rule's runs are written down.
-const WRITTEN_SEEDS: u64 = 4;
+/// Number of seeds per bug for which runs are recorded and replayed.
+const REPLAY_SEEDS: u64 = 4;
 
 #[test]
-fn a_failing_run_comes_out_again_from_its_written_steps_to_the_last_event() {
-    let failures = on_two_threads(CATALOG.iter().collect(), |broken: &InjectedBug| {
+fn recorded_steps_reproduce_failure() {
+    let failures = on_two_threads(CATALOG.iter().collect(), |bug: &InjectedBug| {
         let mut failures = 0;
-        for seed in 1..=WRITTEN_SEEDS {
+        for seed in 1..=REPLAY_SEEDS {
             let trial = Trial {
                 messages: 1_000,
-                ..hunted(broken, seed)
+                ..trial_for(bug, seed)
             };
             if let Some((fixed, failure)) = trial::fixed_trial_of(&trial) {
                 let again = trial::run_again(&trial, &fixed);
-                assert_eq!(again, Err(failure), "{}: {trial:?}", broken.name);
+                assert_eq!(again, Err(failure), "{}: {trial:?}", bug.name);
                 failures += 1;
             }
         }
@@ -123,16 +123,16 @@ fn a_failing_run_comes_out_again_from_its_written_steps_to_the_last_event() {
     assert!(failures > 30, "only {failures} runs failed");
 }
 
-/// Shrinks runs of these bugs, or of the one that a person wants.
-fn judge(usual: impl Fn(usize, &InjectedBug) -> bool) {
+/// Shrinks runs of the selected bugs, or only of the one named in `BUG`.
+fn check_shrinking(is_default: impl Fn(usize, &InjectedBug) -> bool) {
     let only = std::env::var("BUG").ok();
-    let wanted = |(nth, broken): &(usize, &InjectedBug)| match &only {
-        Some(name) => name == broken.name,
-        None => usual(*nth, broken),
+    let is_selected = |(nth, bug): &(usize, &InjectedBug)| match &only {
+        Some(name) => name == bug.name,
+        None => is_default(*nth, bug),
     };
-    let rules = CATALOG.iter().enumerate().filter(wanted);
-    let rules: Vec<&'static InjectedBug> = rules.map(|(_, broken)| broken).collect();
-    let rows: Vec<Row> = on_two_threads(rules, shrunk)
+    let rules = CATALOG.iter().enumerate().filter(is_selected);
+    let rules: Vec<&'static InjectedBug> = rules.map(|(_, bug)| bug).collect();
+    let rows: Vec<Row> = on_two_threads(rules, shrink_failure)
         .into_iter()
         .flatten()
         .collect();
@@ -143,18 +143,18 @@ fn judge(usual: impl Fn(usize, &InjectedBug) -> bool) {
     let median = permille[permille.len() / 2];
     assert!(
         median <= 100,
-        "the median run keeps {median} in 1,000 of its events: {permille:?}"
+        "the median shrunk run keeps {median} per 1,000 events: {permille:?}"
     );
 }
 
 #[test]
-fn long_failing_runs_shrink_to_a_tenth_of_their_events_and_keep_their_verdict() {
+fn long_failures_shrink_tenfold() {
     const QUICK: [&str; 2] = ["vote_cleared_in_the_same_term", "next_starts_at_zero"];
-    judge(|_, bug| QUICK.contains(&bug.name));
+    check_shrinking(|_, bug| QUICK.contains(&bug.name));
 }
 
 #[test]
-#[ignore = "further bugs"]
-fn long_failing_runs_of_more_bugs_shrink_to_a_tenth_of_their_events() {
-    judge(|nth, _| nth % 7 == 1);
+#[ignore = "slow: more bugs"]
+fn long_failures_shrink_tenfold_for_more_bugs() {
+    check_shrinking(|nth, _| nth % 7 == 1);
 }

@@ -69,7 +69,7 @@ fn run(seed: u64, workload: Option<WorkloadPlan>, seconds: u64) {
         host: HostConfig::new(seed),
     });
     sim.conductor_mut().stop_recording();
-    sim.conductor_mut().watch();
+    sim.conductor_mut().enable_invariant_checks();
     let mut history = History::default();
     for second in 1..=seconds {
         sim.run_until(VirtualTime::new(second * 1_000_000));

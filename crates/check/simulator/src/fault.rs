@@ -88,7 +88,7 @@ impl FaultKind {
     ];
 
     /// Faults that the simulated host injects on its own, without a script.
-    pub const OF_HOSTS: [Self; 4] = [
+    pub const HOST_FAULTS: [Self; 4] = [
         Self::CrashInRound,
         Self::LateAnswer,
         Self::LateDisk,
@@ -96,15 +96,15 @@ impl FaultKind {
     ];
 
     /// Faults that target a single in-flight message.
-    pub const OF_MESSAGES: [Self; 4] = [
+    pub const MESSAGE_FAULTS: [Self; 4] = [
         Self::HoldMessage,
         Self::DropMessage,
         Self::DelayMessage,
         Self::DoubleMessage,
     ];
 
-    /// Faults for raw Raft groups, in addition to [`Self::BASIC`] and [`Self::OF_HOSTS`].
-    pub const OF_GROUPS: [Self; 10] = [
+    /// Faults for raw Raft groups, in addition to [`Self::BASIC`] and [`Self::HOST_FAULTS`].
+    pub const GROUP_FAULTS: [Self; 10] = [
         Self::LinkPlan,
         Self::Bandwidth,
         Self::Clog,
@@ -118,7 +118,7 @@ impl FaultKind {
     ];
 
     /// Additional faults for multi-region clusters with a scheduler.
-    pub const OF_REGIONS: [Self; 4] = [
+    pub const REGION_FAULTS: [Self; 4] = [
         Self::StoreSnapshotCrash,
         Self::SplitCrash,
         Self::SchedulerUnreachable,

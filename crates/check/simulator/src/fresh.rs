@@ -19,7 +19,7 @@ pub struct Run {
 impl Run {
     /// Runs one seed. Every third seed uses a multi-region cluster with all soak faults.
     #[must_use]
-    pub fn of(seed: u64) -> Self {
+    pub fn from_seed(seed: u64) -> Self {
         let (run, state) = if seed.is_multiple_of(3) {
             crate::soak::end_hashes(seed)
         } else {
@@ -33,26 +33,26 @@ impl Run {
 #[must_use]
 pub fn run(first: u64) -> Vec<Run> {
     let seeds = (0..COUNT).map(|nth| first.wrapping_add(nth));
-    seeds.map(Run::of).collect()
+    seeds.map(Run::from_seed).collect()
 }
 
 /// Formats the runs, one per line.
 #[must_use]
-pub fn text(runs: &[Run]) -> String {
+pub fn format_runs(runs: &[Run]) -> String {
     let mut text = String::new();
     for Run { seed, run, state } in runs {
-        writeln!(text, "{seed} {run:016x} {state:016x}").expect("a string takes any text");
+        writeln!(text, "{seed} {run:016x} {state:016x}").expect("writing to a String cannot fail");
     }
     text
 }
 
-/// Parses the output of [`text`]. Returns `None` if any line is invalid.
+/// Parses the output of [`format_runs`]. Returns `None` if any line is invalid.
 #[must_use]
 pub fn parse(text: &str) -> Option<Vec<Run>> {
     let run = |line: &str| {
-        let mut words = line.split(' ');
-        let seed = words.next()?.parse().ok()?;
-        let mut hash = || u64::from_str_radix(words.next()?, 16).ok();
+        let mut fields = line.split(' ');
+        let seed = fields.next()?.parse().ok()?;
+        let mut hash = || u64::from_str_radix(fields.next()?, 16).ok();
         let (run, state) = (hash()?, hash()?);
         Some(Run { seed, run, state })
     };

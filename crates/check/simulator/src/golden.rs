@@ -8,7 +8,7 @@ pub const FILE: &str = include_str!("../../../../tests/golden/run-hashes.txt");
 pub const VIRTUAL_SECONDS: u64 = 30;
 pub const SEEDS: std::ops::RangeInclusive<u64> = 1..=100;
 
-const HEAD: &str = "engine version";
+const VERSION_PREFIX: &str = "engine version";
 
 /// The parsed golden file.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -25,7 +25,12 @@ impl Golden {
     #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         let mut lines = text.lines();
-        let version = lines.next()?.strip_prefix(HEAD)?.trim().parse().ok()?;
+        let version = lines
+            .next()?
+            .strip_prefix(VERSION_PREFIX)?
+            .trim()
+            .parse()
+            .ok()?;
         let run = |line: &str| {
             let (seed, hash) = line.split_once(' ')?;
             Some((seed.parse().ok()?, u64::from_str_radix(hash, 16).ok()?))
@@ -35,10 +40,10 @@ impl Golden {
     }
 
     #[must_use]
-    pub fn text(&self) -> String {
-        let mut text = format!("{HEAD} {}\n", self.version);
+    pub fn to_text(&self) -> String {
+        let mut text = format!("{VERSION_PREFIX} {}\n", self.version);
         for (seed, hash) in &self.runs {
-            writeln!(text, "{seed} {hash:016x}").expect("a string takes any text");
+            writeln!(text, "{seed} {hash:016x}").expect("writing to a String cannot fail");
         }
         text
     }

@@ -61,9 +61,9 @@ pub fn draw_plan(
         settings,
         timing,
         // Randomize the limit, so that not every seed loses the maximum number of disks.
-        disks_to_lose: Rng::new(&("doomed", seed)).below(most_lost_stores(settings) + 1),
+        disks_to_lose: Rng::new(&("doomed", seed)).below(max_lost_stores(settings) + 1),
         until,
-        down_until: vec![VirtualTime::ZERO; usize::try_from(settings.stores).expect("few")],
+        down_until: vec![VirtualTime::ZERO; usize::try_from(settings.stores).expect("value fits")],
         script: Vec::new(),
     };
     let mut at = VirtualTime::new(timing.start_ms * US_PER_MS);
@@ -79,7 +79,7 @@ pub fn draw_plan(
 
 /// Returns how many stores can be lost while every region keeps a quorum, for any replica
 /// placement.
-fn most_lost_stores(settings: &Settings) -> u64 {
+fn max_lost_stores(settings: &Settings) -> u64 {
     (settings.stores.min(settings.replicas) - 1) / 2
 }
 
@@ -104,27 +104,27 @@ impl Planner<'_> {
         match kind {
             FaultKind::Crash => self.crash(at, end),
             FaultKind::Partition => {
-                let groups = self.groups();
+                let groups = self.random_partition();
                 self.act(at, Action::Partition { groups });
                 self.act(end, Action::Heal);
             }
-            FaultKind::Loss => self.set("loss_permille", 300, at, end),
-            FaultKind::Duplicate => self.set("duplicate_permille", 400, at, end),
-            FaultKind::Reorder => self.set("reorder_permille", 400, at, end),
-            FaultKind::Latency => self.set_longest("latency_ms", at, end),
-            FaultKind::Disk => self.set_longest("disk_ms", at, end),
+            FaultKind::Loss => self.set_temporarily("loss_permille", 300, at, end),
+            FaultKind::Duplicate => self.set_temporarily("duplicate_permille", 400, at, end),
+            FaultKind::Reorder => self.set_temporarily("reorder_permille", 400, at, end),
+            FaultKind::Latency => self.raise_max_latency("latency_ms", at, end),
+            FaultKind::Disk => self.raise_max_latency("disk_ms", at, end),
             FaultKind::OneWay => {
-                let ways = self.ways();
+                let ways = self.random_links();
                 self.block(ways, at, end);
             }
             FaultKind::Pause => {
-                let store = self.store();
+                let store = self.random_store();
                 self.act(at, Action::Pause { store });
                 self.act(end, Action::Resume { store });
             }
             FaultKind::Drift => self.drift(at, end),
             FaultKind::DiskFull => {
-                let store = self.store();
+                let store = self.random_store();
                 for (at, full) in [(at, true), (end, false)] {
                     self.act(at, Action::FillDisk { store, full });
                 }
@@ -136,21 +136,21 @@ impl Planner<'_> {
             FaultKind::CrashAfterMessages => self.crash_at_point(at, CrashPoint::AfterMessages),
             FaultKind::SnapshotCrash => self.crash_at_point(at, CrashPoint::InSnapshotInstall),
             FaultKind::LinkPlan => {
-                let plan = self.link_plan();
-                self.link(plan, at, end);
+                let plan = self.random_link_plan();
+                self.override_link(plan, at, end);
             }
             FaultKind::Clog => {
                 let plan = LinkPlan {
                     clogged: true,
-                    ..LinkPlan::of(self.settings)
+                    ..LinkPlan::from_settings(self.settings)
                 };
-                self.link(plan, at, end);
+                self.override_link(plan, at, end);
             }
-            FaultKind::Bandwidth => self.set("bytes_per_ms", 40, at, end),
+            FaultKind::Bandwidth => self.set_temporarily("bytes_per_ms", 40, at, end),
             FaultKind::StoreSnapshotCrash => self.crash_at_point(at, CrashPoint::InSnapshotInstall),
             FaultKind::SplitCrash => self.crash_at_point(at, CrashPoint::BetweenSplitSteps),
             FaultKind::SchedulerUnreachable => {
-                let ways = self.ways_of_scheduler();
+                let ways = self.random_scheduler_links();
                 self.block(ways, at, end);
             }
             FaultKind::SchedulerRestart => self.stop_scheduler(at, end),
@@ -177,16 +177,16 @@ impl Planner<'_> {
     }
 
     fn crash_at_point(&mut self, at: VirtualTime, point: CrashPoint) {
-        let store = self.store();
+        let store = self.random_store();
         self.script.push((at, ScriptStep::CrashAt { store, point }));
     }
 
-    fn store(&mut self) -> StoreId {
+    fn random_store(&mut self) -> StoreId {
         StoreId::new(self.rng.between(1, self.settings.stores))
     }
 
-    fn link(&mut self, plan: LinkPlan, at: VirtualTime, end: VirtualTime) {
-        let from = self.store();
+    fn override_link(&mut self, plan: LinkPlan, at: VirtualTime, end: VirtualTime) {
+        let from = self.random_store();
         let step = self.rng.between(1, self.settings.stores - 1);
         let to = StoreId::new((from.get() - 1 + step) % self.settings.stores + 1);
         let plan = Some(plan);
@@ -195,12 +195,12 @@ impl Planner<'_> {
         self.act(end, Action::Link { from, to, plan });
     }
 
-    fn link_plan(&mut self) -> LinkPlan {
+    fn random_link_plan(&mut self) -> LinkPlan {
         let longest = self.settings.latency_ms_max;
-        let is_tailed = self.rng.chance(500);
+        let has_long_tail = self.rng.chance(500);
         LinkPlan {
             latency_ms_max: longest + self.rng.below(self.timing.extra_latency_ms + 1),
-            latency_shape: if is_tailed {
+            latency_shape: if has_long_tail {
                 LatencyShape::LongTail
             } else {
                 LatencyShape::Uniform
@@ -208,19 +208,19 @@ impl Planner<'_> {
             loss_permille: self.rng.below(200),
             duplicate_permille: self.rng.below(300),
             reorder_permille: self.rng.below(300),
-            ..LinkPlan::of(self.settings)
+            ..LinkPlan::from_settings(self.settings)
         }
     }
 
     fn drift(&mut self, at: VirtualTime, end: VirtualTime) {
-        let (store, most) = (self.store(), self.timing.drift_permille);
-        let ahead = self.rng.between(1_000 - most, 1_000 + most);
+        let (store, max) = (self.random_store(), self.timing.drift_permille);
+        let ahead = self.rng.between(1_000 - max, 1_000 + max);
         let rate = ClockRate {
-            ahead: u32::try_from(ahead).expect("two thousand at most"),
-            of: 1_000,
+            numer: u32::try_from(ahead).expect("rate fits in u32"),
+            denom: 1_000,
         };
         self.act(at, Action::Drift { store, rate });
-        let rate = ClockRate::TRUE;
+        let rate = ClockRate::NORMAL;
         self.act(end, Action::Drift { store, rate });
     }
 
@@ -229,15 +229,15 @@ impl Planner<'_> {
     fn lose_disk(&mut self, at: VirtualTime, is_corrupted: bool) {
         let at = self.until.get() - self.until.since(at) / 3;
         let at = VirtualTime::new(at / US_PER_MS * US_PER_MS);
-        let (store, nth) = (self.store(), self.rng.below(1_000));
+        let (store, nth) = (self.random_store(), self.rng.below(1_000));
         let wiped_ms = self.rng.between(20, 2_000);
         let is_wiped = self.rng.chance(500) || !is_corrupted;
-        let place = usize::try_from(store.get() - 1).expect("few stores");
-        if self.disks_to_lose == 0 || self.down_until[place] >= at {
+        let index = usize::try_from(store.get() - 1).expect("store count fits");
+        if self.disks_to_lose == 0 || self.down_until[index] >= at {
             return;
         }
         self.disks_to_lose -= 1;
-        self.down_until[place] = VirtualTime::new(types::id::MAX_SAFE);
+        self.down_until[index] = VirtualTime::new(types::id::MAX_SAFE);
         self.act(at, Action::Crash { store });
         let after = |ms: u64| at.plus(ms * US_PER_MS);
         if is_corrupted {
@@ -251,28 +251,30 @@ impl Planner<'_> {
     }
 
     fn crash(&mut self, at: VirtualTime, end: VirtualTime) {
-        let nth = usize::try_from(self.rng.below(self.settings.stores)).expect("few stores");
+        let nth = usize::try_from(self.rng.below(self.settings.stores)).expect("store count fits");
         if self.down_until[nth] >= at {
             return;
         }
         self.down_until[nth] = end;
-        let store = StoreId::new(u64::try_from(nth).expect("few stores") + 1);
+        let store = StoreId::new(u64::try_from(nth).expect("store count fits") + 1);
         self.act(at, Action::Crash { store });
         self.act(end, Action::Start { store });
     }
 
     /// Splits the stores into two, or sometimes three, random non-empty groups.
-    fn groups(&mut self) -> Vec<Vec<StoreId>> {
+    fn random_partition(&mut self) -> Vec<Vec<StoreId>> {
         let mut stores: Vec<StoreId> = (1..=self.settings.stores).map(StoreId::new).collect();
         for last in (1..stores.len()).rev() {
             stores.swap(last, self.rng.index(last + 1));
         }
-        let size = usize::try_from(self.rng.between(1, self.settings.stores - 1)).expect("few");
+        let size =
+            usize::try_from(self.rng.between(1, self.settings.stores - 1)).expect("value fits");
         let mut rest = stores.split_off(size);
         let mut groups = vec![stores];
-        let few = u64::try_from(rest.len()).expect("few stores");
-        if few > 1 && self.third_group.chance(THREE_GROUPS_PERMILLE) {
-            let size = usize::try_from(self.third_group.between(1, few - 1)).expect("few stores");
+        let count = u64::try_from(rest.len()).expect("store count fits");
+        if count > 1 && self.third_group.chance(THREE_GROUPS_PERMILLE) {
+            let size =
+                usize::try_from(self.third_group.between(1, count - 1)).expect("store count fits");
             groups.push(rest.split_off(size));
         }
         groups.push(rest);
@@ -280,33 +282,34 @@ impl Planner<'_> {
     }
 
     /// Picks one-way links to block: all from one store, all to one store, or a single link.
-    fn ways(&mut self) -> Vec<(StoreId, StoreId)> {
-        let one = StoreId::new(self.rng.between(1, self.settings.stores));
+    fn random_links(&mut self) -> Vec<(StoreId, StoreId)> {
+        let target = StoreId::new(self.rng.between(1, self.settings.stores));
         let others = (1..=self.settings.stores).map(StoreId::new);
-        let others = others.filter(|store| *store != one);
+        let others = others.filter(|store| *store != target);
         match self.rng.below(3) {
-            0 => others.map(|other| (one, other)).collect(),
-            1 => others.map(|other| (other, one)).collect(),
+            0 => others.map(|other| (target, other)).collect(),
+            1 => others.map(|other| (other, target)).collect(),
             _ => {
                 let rest = self.settings.stores - 1;
-                let nth = usize::try_from(self.rng.below(rest)).expect("few stores");
-                others.skip(nth).take(1).map(|to| (one, to)).collect()
+                let nth = usize::try_from(self.rng.below(rest)).expect("store count fits");
+                others.skip(nth).take(1).map(|to| (target, to)).collect()
             }
         }
     }
 
     /// Picks the links to the scheduler, from it, or both.
-    fn ways_of_scheduler(&mut self) -> Vec<(StoreId, StoreId)> {
+    fn random_scheduler_links(&mut self) -> Vec<(StoreId, StoreId)> {
         let scheduler = StoreId::SCHEDULER;
-        let (asks, answers) = match self.rng.below(3) {
+        let (to_scheduler, from_scheduler) = match self.rng.below(3) {
             0 => (true, false),
             1 => (false, true),
             _ => (true, true),
         };
         let stores = (1..=self.settings.stores).map(StoreId::new);
         let ways = stores.flat_map(|store| {
-            let to = asks.then_some((store, scheduler));
-            to.into_iter().chain(answers.then_some((scheduler, store)))
+            let to = to_scheduler.then_some((store, scheduler));
+            to.into_iter()
+                .chain(from_scheduler.then_some((scheduler, store)))
         });
         ways.collect()
     }
@@ -322,23 +325,23 @@ impl Planner<'_> {
         }
     }
 
-    fn set(&mut self, name: &str, most: u64, at: VirtualTime, end: VirtualTime) {
+    fn set_temporarily(&mut self, name: &str, max: u64, at: VirtualTime, end: VirtualTime) {
         let set = |value| Action::Set {
             name: name.to_owned(),
             value,
         };
-        let value = self.rng.between(1, most);
+        let value = self.rng.between(1, max);
         self.act(at, set(value));
         self.act(end, set(0));
     }
 
     /// Temporarily raises the `{range}_max` latency setting.
-    fn set_longest(&mut self, range: &str, at: VirtualTime, end: VirtualTime) {
+    fn raise_max_latency(&mut self, range: &str, at: VirtualTime, end: VirtualTime) {
         let more = self.timing.extra_latency_ms;
         let name = format!("{range}_max");
-        let usual = self.settings.get(&name).expect("a setting of the table");
-        let slow = usual + self.rng.between(1, more);
-        for (at, value) in [(at, slow), (end, usual)] {
+        let initial = self.settings.get(&name).expect("setting should exist");
+        let slow = initial + self.rng.between(1, more);
+        for (at, value) in [(at, slow), (end, initial)] {
             let name = name.clone();
             self.act(at, Action::Set { name, value });
         }
@@ -358,7 +361,8 @@ mod tests {
             let stores = 3 + seed % 7;
             let settings = Settings {
                 stores,
-                replicas: [3, 5, stores][usize::try_from(seed % 3).expect("small")].min(stores),
+                replicas: [3, 5, stores][usize::try_from(seed % 3).expect("index fits")]
+                    .min(stores),
                 scheduler: seed % 2 == 1,
                 ..Settings::default()
             };
@@ -373,8 +377,8 @@ mod tests {
     }
 
     /// Returns the stores that the plan leaves unusable: down, paused, or with a full or lost disk.
-    fn lost(plan: &[(VirtualTime, ScriptStep)]) -> BTreeSet<StoreId> {
-        let (mut down, mut frozen, mut full) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
+    fn unusable_stores(plan: &[(VirtualTime, ScriptStep)]) -> BTreeSet<StoreId> {
+        let (mut down, mut paused, mut full) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
         let mut without_disk = BTreeSet::new();
         for (_, script_step) in plan {
             let ScriptStep::Act(action) = script_step else {
@@ -384,8 +388,8 @@ mod tests {
             match action {
                 Action::Crash { store } => drop(down.insert(*store)),
                 Action::Start { store } => drop(down.remove(store)),
-                Action::Pause { store } => drop(frozen.insert(*store)),
-                Action::Resume { store } => drop(frozen.remove(store)),
+                Action::Pause { store } => drop(paused.insert(*store)),
+                Action::Resume { store } => drop(paused.remove(store)),
                 Action::FillDisk { store, full: true } => drop(full.insert(*store)),
                 Action::FillDisk { store, .. } => drop(full.remove(store)),
                 Action::CorruptRow { store, .. } | Action::Wipe { store, .. } => {
@@ -395,21 +399,21 @@ mod tests {
             }
         }
         let mut lost = without_disk;
-        lost.extend(down.into_iter().chain(frozen).chain(full));
+        lost.extend(down.into_iter().chain(paused).chain(full));
         lost
     }
 
     #[test]
     fn plan_never_permanently_loses_quorum() {
-        let mut most_lost = 0;
+        let mut max_lost = 0;
         for (settings, plan) in plans() {
-            let lost = lost(&plan).len();
+            let lost = unusable_stores(&plan).len();
             let quorum = settings.replicas / 2 + 1;
-            let spare = usize::try_from(settings.replicas - quorum).expect("few stores");
+            let spare = usize::try_from(settings.replicas - quorum).expect("store count fits");
             assert!(lost <= spare, "{lost} of {settings:?}");
-            most_lost = most_lost.max(lost);
+            max_lost = max_lost.max(lost);
         }
-        assert!(most_lost >= 2, "few disks are lost: {most_lost}");
+        assert!(max_lost >= 2, "too few disks were lost: {max_lost}");
     }
 
     #[test]
@@ -429,7 +433,7 @@ mod tests {
             assert!(!matches!(cut, Some(Action::Partition { .. })), "{cut:?}");
             let block = last(|action| matches!(action, Action::Block { .. }));
             let is_open = block.is_none_or(|block| block == Action::Block { ways: Vec::new() });
-            assert!(is_open, "a way stays blocked");
+            assert!(is_open, "a link is still blocked");
         }
     }
 

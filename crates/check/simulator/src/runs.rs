@@ -35,7 +35,7 @@ pub fn random_config(seed: u64, until: VirtualTime) -> SimulationConfig {
         log_gc_entries: 128_000,
         ..Settings::default()
     };
-    let clients = u32::try_from(rng.between(1, 4)).expect("a small number");
+    let clients = u32::try_from(rng.between(1, 4)).expect("value fits in u32");
     let kinds: Vec<FaultKind> = FaultKind::BASIC
         .into_iter()
         .filter(|_| rng.chance(600))
@@ -77,7 +77,7 @@ pub fn effective_faults<N: Node>(simulation: &Simulation<N>) -> BTreeMap<FaultKi
         (FaultKind::Wipe, host.disks_wiped),
         (FaultKind::Pause, fault_counts.paused),
         (FaultKind::Drift, fault_counts.drifted),
-        (FaultKind::LateAnswer, host.late_answers),
+        (FaultKind::LateAnswer, host.late_outputs),
         (FaultKind::LateDisk, host.late_disks),
         (FaultKind::LateStart, host.late_loads),
         (FaultKind::Partition, fault_counts.cut),

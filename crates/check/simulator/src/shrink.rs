@@ -1,4 +1,4 @@
-//! Makes a failing run smaller, with fewer steps, shorter pauses and fewer stores, as long as it
+//! Shrinks a failing run to fewer steps, shorter pauses and fewer stores, as long as it still
 //! fails in the same way.
 
 mod list_steps;
@@ -14,10 +14,10 @@ pub(crate) use list_steps::list_steps;
 
 use cluster::{rng::Rng, sim::ScriptStep};
 
-/// A run as a list of steps, so that each part of it can be made smaller.
+/// A run as a list of steps, which can be removed or shortened individually.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Reproduction {
-    /// Decides latencies, timeouts and all other random numbers of the cluster.
+    /// Seeds the cluster's latencies, timeouts and all other random choices.
     pub seed: u64,
     pub stores: u64,
     pub steps: Vec<Step>,
@@ -59,18 +59,17 @@ pub struct Shrunk {
     pub tries: u32,
 }
 
-/// The fewest stores of a cluster.
-const STORES_MIN: u64 = 3;
-/// How many other seeds are tried for the smallest run so far.
-const SEEDS: u64 = 24;
+/// Minimum cluster size.
+const MIN_STORES: u64 = 3;
+/// Number of other seeds to try with the smallest run so far.
+const ALTERNATE_SEEDS: u64 = 24;
 /// The random removal of steps ends after this many failed tries in a row.
-const FAILED_TRIES: u32 = 60;
+const MAX_FAILED_TRIES: u32 = 60;
 
-/// Makes `start` smaller. `fails` runs a candidate. It returns the number of events until the run
-/// failed in the wanted way, or `None` if it did not. It is called at most `budget` times.
+/// Shrinks `start`. `fails` runs a candidate and returns the number of events until the run
+/// failed in the expected way, or `None` if it did not. It is called at most `budget` times.
 ///
-/// `None` if the steps of `start` do not fail, neither with their own seed nor with one of the next
-/// seeds.
+/// Returns `None` if `start` fails neither with its own seed nor with any of the next few seeds.
 pub fn shrink(
     start: Reproduction,
     budget: u32,
@@ -83,7 +82,7 @@ pub fn shrink(
         budget,
         fails,
     };
-    if !search.accepts(start) {
+    if !search.try_candidate(start) {
         search.try_other_seeds();
     }
     if search.events == u64::MAX {
@@ -126,7 +125,7 @@ struct Search<F> {
 impl<F: FnMut(&Reproduction) -> Option<u64>> Search<F> {
     /// Tries a run. It becomes the best one if it fails after fewer events, or with fewer steps
     /// after the same number of events.
-    fn accepts(&mut self, run: Reproduction) -> bool {
+    fn try_candidate(&mut self, run: Reproduction) -> bool {
         if self.tries >= self.budget {
             return false;
         }
@@ -148,22 +147,26 @@ impl<F: FnMut(&Reproduction) -> Option<u64>> Search<F> {
     /// stuck.
     fn remove_random_steps(&mut self) {
         let mut failed = 0;
-        while failed < FAILED_TRIES && !self.best.steps.is_empty() && self.tries < self.budget {
+        while failed < MAX_FAILED_TRIES && !self.best.steps.is_empty() && self.tries < self.budget {
             let mut rng = Rng::new(&("leap", self.tries, self.events));
             let mut run = self.best.clone();
             run.seed = rng.below(types::id::MAX_SAFE);
             if rng.chance(500) {
-                run.steps = random_piece(&run.steps, &mut rng);
+                run.steps = random_slice(&run.steps, &mut rng);
             } else {
                 let permille = rng.between(200, 950);
                 run.steps.retain(|_| rng.chance(permille));
             }
             for step in &mut run.steps {
                 if rng.chance(200) {
-                    step.pause_us = step.pause_us.map(half);
+                    step.pause_us = step.pause_us.map(halve_pause);
                 }
             }
-            failed = if self.accepts(run) { 0 } else { failed + 1 };
+            failed = if self.try_candidate(run) {
+                0
+            } else {
+                failed + 1
+            };
         }
     }
 
@@ -176,7 +179,7 @@ impl<F: FnMut(&Reproduction) -> Option<u64>> Search<F> {
                 let to = (from + size).min(self.best.steps.len());
                 let mut run = self.best.clone();
                 run.steps.drain(from..to);
-                if !self.accepts(run) {
+                if !self.try_candidate(run) {
                     from = to;
                 }
             }
@@ -189,14 +192,14 @@ impl<F: FnMut(&Reproduction) -> Option<u64>> Search<F> {
         loop {
             let mut run = self.best.clone();
             for step in &mut run.steps {
-                step.pause_us = step.pause_us.map(half);
+                step.pause_us = step.pause_us.map(halve_pause);
             }
-            if !self.accepts(run) {
+            if !self.try_candidate(run) {
                 break;
             }
         }
         for nth in 0..self.best.steps.len() {
-            for shorter in [|_| 0, half] {
+            for shorter in [|_| 0, halve_pause] {
                 let mut run = self.best.clone();
                 let Some(step) = run.steps.get_mut(nth) else {
                     return;
@@ -205,7 +208,7 @@ impl<F: FnMut(&Reproduction) -> Option<u64>> Search<F> {
                     break;
                 }
                 step.pause_us = step.pause_us.map(shorter);
-                if self.accepts(run) {
+                if self.try_candidate(run) {
                     break;
                 }
             }
@@ -216,24 +219,24 @@ impl<F: FnMut(&Reproduction) -> Option<u64>> Search<F> {
     fn remove_kinds(&mut self) {
         let mut nth = 0;
         while let Some(step) = self.best.steps.get(nth) {
-            let kind = kind(step);
+            let kind = step_kind(step);
             let is_first = !self.best.steps[..nth]
                 .iter()
-                .any(|step| self::kind(step) == kind);
+                .any(|step| self::step_kind(step) == kind);
             let mut run = self.best.clone();
-            run.steps.retain(|step| self::kind(step) != kind);
-            if !is_first || !self.accepts(run) {
+            run.steps.retain(|step| self::step_kind(step) != kind);
+            if !is_first || !self.try_candidate(run) {
                 nth += 1;
             }
         }
     }
 
     fn remove_stores(&mut self) {
-        for stores in STORES_MIN..self.best.stores {
+        for stores in MIN_STORES..self.best.stores {
             let mut run = self.best.clone();
             run.stores = stores;
-            run.steps.retain(|step| is_among(step, stores));
-            if self.accepts(run) {
+            run.steps.retain(|step| uses_only_stores(step, stores));
+            if self.try_candidate(run) {
                 break;
             }
         }
@@ -241,16 +244,16 @@ impl<F: FnMut(&Reproduction) -> Option<u64>> Search<F> {
 
     fn try_other_seeds(&mut self) {
         let first = self.best.seed;
-        for nth in 1..=SEEDS {
+        for nth in 1..=ALTERNATE_SEEDS {
             let mut run = self.best.clone();
             run.seed = first.wrapping_add(nth) & types::id::MAX_SAFE;
-            self.accepts(run);
+            self.try_candidate(run);
         }
     }
 }
 
-/// A random piece of the list: a half of it, or less, down to a sixteenth.
-fn random_piece(steps: &[Step], rng: &mut Rng) -> Vec<Step> {
+/// Returns a random slice of between 1/16 and 1/2 of the steps.
+fn random_slice(steps: &[Step], rng: &mut Rng) -> Vec<Step> {
     let size = (steps.len() >> rng.between(1, 4)).max(1);
     let starts = u64::try_from(steps.len() - size).unwrap_or_default() + 1;
     let from = usize::try_from(rng.below(starts)).unwrap_or_default();
@@ -258,7 +261,7 @@ fn random_piece(steps: &[Step], rng: &mut Rng) -> Vec<Step> {
 }
 
 /// Steps are of the same kind if these values are equal.
-fn kind(step: &Step) -> Option<(Discriminant<ScriptStep>, Option<Discriminant<Action>>)> {
+fn step_kind(step: &Step) -> Option<(Discriminant<ScriptStep>, Option<Discriminant<Action>>)> {
     let script_step = step.script_step.as_ref()?;
     let action = match script_step {
         ScriptStep::Act(action) => Some(discriminant(action)),
@@ -268,20 +271,20 @@ fn kind(step: &Step) -> Option<(Discriminant<ScriptStep>, Option<Discriminant<Ac
 }
 
 /// Half of a pause, rounded down to whole milliseconds.
-const fn half(us: u64) -> u64 {
+const fn halve_pause(us: u64) -> u64 {
     us / 2 / US_PER_MS * US_PER_MS
 }
 
-/// Whether a step names only the stores from 1 to `stores`.
-fn is_among(step: &Step, stores: u64) -> bool {
-    let there = |store: &StoreId| store.get() <= stores;
+/// Whether a step refers only to the stores from 1 to `stores`.
+fn uses_only_stores(step: &Step, stores: u64) -> bool {
+    let exists = |store: &StoreId| store.get() <= stores;
     match &step.script_step {
         None => true,
-        Some(ScriptStep::CrashAt { store, .. }) => there(store),
+        Some(ScriptStep::CrashAt { store, .. }) => exists(store),
         Some(ScriptStep::Act(action)) => match action {
-            Action::Partition { groups } => groups.iter().flatten().all(there),
-            Action::Block { ways } => ways.iter().all(|(from, to)| there(from) && there(to)),
-            Action::Submit { via, .. } => via.as_ref().is_none_or(there),
+            Action::Partition { groups } => groups.iter().flatten().all(exists),
+            Action::Block { ways } => ways.iter().all(|(from, to)| exists(from) && exists(to)),
+            Action::Submit { via, .. } => via.as_ref().is_none_or(exists),
             // Other actions on a missing store are refused and change nothing.
             _ => true,
         },
@@ -292,11 +295,11 @@ fn is_among(step: &Step, stores: u64) -> bool {
 mod tests {
     use super::*;
 
-    /// A run with `steps` steps. Those in `matter` are `Heal`, the others change a setting.
-    fn run(steps: usize, matter: &[usize]) -> Reproduction {
+    /// A run with `steps` steps. Those in `essential` are `Heal`, the others change a setting.
+    fn run(steps: usize, essential: &[usize]) -> Reproduction {
         let step = |nth: usize| Step {
             pause_us: Some(8 * US_PER_MS),
-            script_step: Some(ScriptStep::Act(if matter.contains(&nth) {
+            script_step: Some(ScriptStep::Act(if essential.contains(&nth) {
                 Action::Heal
             } else {
                 Action::Set {
@@ -316,32 +319,34 @@ mod tests {
     fn cost(run: &Reproduction) -> u64 {
         let pauses = run.steps.iter().filter_map(|step| step.pause_us);
         let pauses = pauses.sum::<u64>() / US_PER_MS;
-        let steps = u64::try_from(run.steps.len()).expect("few");
+        let steps = u64::try_from(run.steps.len()).expect("value fits");
         100 + steps + pauses + run.stores
     }
 
-    fn heals(run: &Reproduction) -> usize {
+    fn count_heals(run: &Reproduction) -> usize {
         let heals = |step: &&Step| step.script_step == Some(ScriptStep::Act(Action::Heal));
         run.steps.iter().filter(heals).count()
     }
 
     #[test]
-    fn only_what_the_failure_needs_is_left() {
+    fn shrink_keeps_only_essential_steps() {
         let start = run(100, &[13, 57, 90]);
-        let shrunk = shrink(start, 2_000, |run| (heals(run) == 3).then(|| cost(run)));
-        let shrunk = shrunk.expect("it fails");
+        let shrunk = shrink(start, 2_000, |run| {
+            (count_heals(run) == 3).then(|| cost(run))
+        });
+        let shrunk = shrunk.expect("run should fail");
         assert_eq!(shrunk.run.steps.len(), 3);
         assert_eq!((shrunk.events, shrunk.run.stores), (106, 3));
         assert!(shrunk.tries < 1_000, "{}", shrunk.tries);
     }
 
     #[test]
-    fn the_budget_is_kept_and_what_does_not_fail_is_not_shrunk() {
+    fn shrink_respects_budget_and_skips_passing_run() {
         let start = run(100, &[13, 57, 90]);
         let mut tries = 0;
         let shrunk = shrink(start.clone(), 50, |run| {
             tries += 1;
-            (heals(run) == 3).then(|| cost(run))
+            (count_heals(run) == 3).then(|| cost(run))
         });
         assert_eq!(shrunk.map(|shrunk| shrunk.tries), Some(tries));
         assert!(tries <= 50);
@@ -349,11 +354,12 @@ mod tests {
     }
 
     #[test]
-    fn a_run_that_fails_under_another_seed_only_is_found() {
+    fn shrink_finds_failure_with_nearby_seed() {
         let start = run(10, &[3]);
-        let fails =
-            |run: &Reproduction| (run.seed.is_multiple_of(7) && heals(run) == 1).then(|| cost(run));
-        let shrunk = shrink(start, 500, fails).expect("a neighbour fails");
+        let fails = |run: &Reproduction| {
+            (run.seed.is_multiple_of(7) && count_heals(run) == 1).then(|| cost(run))
+        };
+        let shrunk = shrink(start, 500, fails).expect("a nearby seed should fail");
         assert_eq!(shrunk.run.steps.len(), 1);
     }
 }

@@ -10,8 +10,8 @@ use simulator::fresh;
 
 /// Derives a seed from the commit hash. Set `FRESH_SEED=n` to reproduce a run.
 fn first_seed() -> u64 {
-    let wanted = std::env::var("FRESH_SEED").ok();
-    if let Some(seed) = wanted.and_then(|seed| seed.parse().ok()) {
+    let from_env = std::env::var("FRESH_SEED").ok();
+    if let Some(seed) = from_env.and_then(|seed| seed.parse().ok()) {
         return seed;
     }
     let head = Command::new("git").args(["rev-parse", "HEAD"]).output();
@@ -26,17 +26,17 @@ fn fresh_seeds_are_deterministic() {
     let first = first_seed();
     let (runs, again) = std::thread::scope(|scope| {
         let again = scope.spawn(|| fresh::run(first));
-        (fresh::run(first), again.join().expect("a run"))
+        (fresh::run(first), again.join().expect("thread panicked"))
     });
     assert_eq!(runs, again, "from seed {first}");
-    let text = fresh::text(&runs);
+    let text = fresh::format_runs(&runs);
     assert_eq!(fresh::parse(&text), Some(runs));
     let target = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../target");
-    std::fs::create_dir_all(target).expect("a target folder");
+    std::fs::create_dir_all(target).expect("failed to create target dir");
     let path = format!("{target}/fresh-seeds.txt");
     // Rewriting an unchanged file would force the tests that include it to recompile.
     if std::fs::read_to_string(&path).ok().as_ref() != Some(&text) {
-        std::fs::write(path, text).expect("a file");
+        std::fs::write(path, text).expect("failed to write seeds");
     }
 }
 

@@ -2,45 +2,45 @@
 
 #![allow(
     clippy::disallowed_methods,
-    reason = "it writes the golden file when asked to"
+    reason = "the test can regenerate the golden file"
 )]
 
 use simulator::golden::{FILE, Golden, SEEDS};
 
 /// Set this environment variable to regenerate the golden file instead of comparing against it.
-const UPDATE: &str = "UPDATE_GOLDEN";
+const UPDATE_ENV_VAR: &str = "UPDATE_GOLDEN";
 
 #[test]
 fn run_hashes_match_golden_file() {
     let half = SEEDS.end() / 2;
-    let here = std::thread::scope(|scope| {
+    let actual = std::thread::scope(|scope| {
         let first = scope.spawn(|| Golden::run(*SEEDS.start()..=half));
         let second = Golden::run(half + 1..=*SEEDS.end());
-        let mut here = first.join().expect("a run does not panic");
-        here.runs.extend(second.runs);
-        here
+        let mut actual = first.join().expect("worker thread panicked");
+        actual.runs.extend(second.runs);
+        actual
     });
-    if std::env::var_os(UPDATE).is_some() {
+    if std::env::var_os(UPDATE_ENV_VAR).is_some() {
         let path = concat!(
             env!("CARGO_MANIFEST_DIR"),
             "/../../../tests/golden/run-hashes.txt"
         );
-        std::fs::write(path, here.text()).expect("the golden file can be written");
+        std::fs::write(path, actual.to_text()).expect("failed to write golden file");
         return;
     }
-    let golden = Golden::parse(FILE).expect("the golden file can be read");
+    let golden = Golden::parse(FILE).expect("invalid golden file");
     assert!(
-        golden.version == here.version || golden.runs != here.runs,
-        "ENGINE_VERSION went from {} to {} and no run changed",
+        golden.version == actual.version || golden.runs != actual.runs,
+        "ENGINE_VERSION changed from {} to {}, but no run hash did",
         golden.version,
-        here.version
+        actual.version
     );
     assert!(
-        golden == here,
-        "runs end in other hashes than those of version {}. When that is meant, raise \
-         ENGINE_VERSION (now {}) once per release and run this test with {UPDATE}=1",
+        golden == actual,
+        "run hashes differ from those of version {}. If this is intended, bump \
+         ENGINE_VERSION (now {}) once per release and run this test with {UPDATE_ENV_VAR}=1",
         golden.version,
-        here.version
+        actual.version
     );
 }
 

@@ -12,14 +12,14 @@ use stats_alloc::{INSTRUMENTED_SYSTEM, StatsAlloc};
 use types::{action::Action, workload::Workload};
 
 #[global_allocator]
-static COUNTING: &StatsAlloc<System> = &INSTRUMENTED_SYSTEM;
+static ALLOCATOR: &StatsAlloc<System> = &INSTRUMENTED_SYSTEM;
 
 /// Interval at which the replay catches up.
-const FOLLOW_SECONDS: u64 = 5;
+const REPLAY_INTERVAL_SECONDS: u64 = 5;
 
 /// Returns the number of bytes currently allocated.
 fn allocated() -> usize {
-    let stats = COUNTING.stats();
+    let stats = ALLOCATOR.stats();
     stats.bytes_allocated - stats.bytes_deallocated
 }
 
@@ -36,18 +36,18 @@ fn memory_is_bounded_under_sustained_writes() {
     let recording = Recording::decode(&sim.conductor_mut().take_chunk()).unwrap();
     let mut playback = Playback::<Server>::new(recording, RuleRegistries::default());
     let (mut early, mut late) = (0, 0);
-    for chunk in 1..=600 / FOLLOW_SECONDS {
-        sim.run_ms(FOLLOW_SECONDS * 1_000);
+    for chunk in 1..=600 / REPLAY_INTERVAL_SECONDS {
+        sim.run_ms(REPLAY_INTERVAL_SECONDS * 1_000);
         drop((sim.take_observed(), sim.conductor_mut().take_history()));
         let bytes = sim.conductor_mut().take_chunk();
         playback = playback.continued(chunk as u32, &bytes).unwrap();
-        playback.go(Goal::End).unwrap();
+        playback.seek(Goal::End).unwrap();
         playback.discard_compared_hashes();
-        let most = match chunk * FOLLOW_SECONDS {
+        let peak = match chunk * REPLAY_INTERVAL_SECONDS {
             ..=120 => &mut early,
             _ => &mut late,
         };
-        *most = allocated().max(*most);
+        *peak = allocated().max(*peak);
     }
     let done = sim.conductor_mut().frame().load.done;
     assert!((29_000..31_000).contains(&done), "{done}");

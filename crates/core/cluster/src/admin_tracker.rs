@@ -22,12 +22,12 @@ const FINISHED_RETAINED: usize = 16;
 #[derive(Debug, Clone, Default)]
 pub(crate) struct AdminTracker {
     /// In submission order.
-    requests: Vec<Tracked>,
+    requests: Vec<TrackedRequest>,
     last_id: AdminId,
 }
 
 #[derive(Debug, Clone)]
-struct Tracked {
+struct TrackedRequest {
     operation: AdminOperation,
     /// The event that delivered the request, or `None` while it is in flight.
     delivery: Option<EventId>,
@@ -48,8 +48,12 @@ impl AdminTracker {
     }
 
     pub(crate) fn submit(&mut self, action: Action, now: VirtualTime) -> AdminId {
-        let is_finished = |request: &Tracked| request.state(now) != AdminState::Pending;
-        let finished = self.requests.iter().filter(|it| is_finished(it)).count();
+        let is_finished = |request: &TrackedRequest| request.state(now) != AdminState::Pending;
+        let finished = self
+            .requests
+            .iter()
+            .filter(|request| is_finished(request))
+            .count();
         let mut surplus = finished.saturating_sub(FINISHED_RETAINED);
         self.requests.retain(|request| {
             let is_dropped = surplus > 0 && is_finished(request);
@@ -57,7 +61,7 @@ impl AdminTracker {
             !is_dropped
         });
         self.last_id = self.last_id.next();
-        self.requests.push(Tracked {
+        self.requests.push(TrackedRequest {
             operation: AdminOperation {
                 id: self.last_id,
                 action,
@@ -81,14 +85,20 @@ impl AdminTracker {
         })
     }
 
-    pub(crate) fn delivered(&mut self, id: AdminId, event: EventId) {
-        if let Some(request) = self.open().find(|request| request.operation.id == id) {
+    pub(crate) fn mark_delivered(&mut self, id: AdminId, event: EventId) {
+        if let Some(request) = self
+            .pending_mut()
+            .find(|request| request.operation.id == id)
+        {
             request.delivery = Some(event);
         }
     }
 
     pub(crate) fn fail(&mut self, id: AdminId, error: AdminError, now: VirtualTime) {
-        if let Some(request) = self.open().find(|request| request.operation.id == id) {
+        if let Some(request) = self
+            .pending_mut()
+            .find(|request| request.operation.id == id)
+        {
             request.finish(AdminState::Failed(error), now);
         }
     }
@@ -100,8 +110,8 @@ impl AdminTracker {
         now: VirtualTime,
         newest: impl FnOnce(&Action) -> Option<Region>,
     ) {
-        let is_answered = |request: &&mut Tracked| request.delivery == Some(reply.request);
-        match (self.open().find(is_answered), reply.state) {
+        let matches_reply = |request: &&mut TrackedRequest| request.delivery == Some(reply.request);
+        match (self.pending_mut().find(matches_reply), reply.state) {
             (None, _) => {}
             (Some(request), AdminState::Pending) => {
                 request.accepted_in = newest(&request.operation.action);
@@ -111,7 +121,7 @@ impl AdminTracker {
     }
 
     pub(crate) fn on_fact(&mut self, store: StoreId, fact: &Fact, now: VirtualTime) {
-        for request in self.open() {
+        for request in self.pending_mut() {
             if let Some(state) = request.outcome(store, fact) {
                 request.finish(state, now);
             }
@@ -121,7 +131,10 @@ impl AdminTracker {
     /// Handles a process exit, which loses its unprocessed inputs and, for the scheduler, its
     /// operators.
     pub(crate) fn on_process_end(&mut self, process: StoreId, now: VirtualTime) {
-        for request in self.open().filter(|request| request.delivery.is_some()) {
+        for request in self
+            .pending_mut()
+            .filter(|request| request.delivery.is_some())
+        {
             let error = match request.operation.action {
                 Action::Operator { .. } if process == StoreId::SCHEDULER => AdminError::Interrupted,
                 Action::Admin { store, .. }
@@ -137,13 +150,13 @@ impl AdminTracker {
 
     /// The requests without a final result. This includes those past their deadline, which can
     /// still complete.
-    fn open(&mut self) -> impl Iterator<Item = &mut Tracked> {
+    fn pending_mut(&mut self) -> impl Iterator<Item = &mut TrackedRequest> {
         let requests = self.requests.iter_mut();
         requests.filter(|request| request.operation.state == AdminState::Pending)
     }
 }
 
-impl Tracked {
+impl TrackedRequest {
     const fn deadline(&self) -> VirtualTime {
         self.operation.updated_at.plus(ADMIN_TIMEOUT_MS * US_PER_MS)
     }
@@ -182,12 +195,12 @@ impl Tracked {
             ) => is_change_done(action, before.epoch, region, members),
             (
                 Action::Admin {
-                    store: asked,
+                    store: target,
                     request,
                 },
                 FactBody::Raft(fact),
             ) => {
-                return raft_outcome(&request.command, before, store == *asked, store, fact);
+                return raft_outcome(&request.command, before, store == *target, store, fact);
             }
             _ => false,
         };
@@ -215,7 +228,7 @@ fn is_change_done(
         _ => return false,
     };
     let has_changed = region.epoch.conf_ver > before.conf_ver && !members.is_joint();
-    let votes = |store: &StoreId| {
+    let is_voter = |store: &StoreId| {
         region
             .peer_on(*store)
             .is_some_and(|peer| members.is_voter(peer.id))
@@ -228,44 +241,44 @@ fn is_change_done(
         AdminCommand::Step(OperatorStep::PromoteLearner { peer }) => {
             has_changed && members.is_voter(peer.id)
         }
-        AdminCommand::AddVoter { store } => has_changed && votes(store),
+        AdminCommand::AddVoter { store } => has_changed && is_voter(store),
         AdminCommand::ChangeVoters { voters } => {
-            has_changed && voters.len() == members.voters.len() && voters.iter().all(votes)
+            has_changed && voters.len() == members.voters.len() && voters.iter().all(is_voter)
         }
         _ => false,
     }
 }
 
 /// Returns the outcome of a leader transfer, compaction or snapshot that a fact from `store`
-/// establishes. `was_asked` indicates whether that store received the command.
+/// establishes. `is_target` indicates whether that store received the command.
 fn raft_outcome(
     command: &AdminCommand,
     region: &Region,
-    was_asked: bool,
+    is_target: bool,
     store: StoreId,
     fact: &RaftFact,
 ) -> Option<AdminState> {
-    let is_here = |id| region.peer(id).is_some_and(|peer| peer.store == store);
+    let is_on_store = |id| region.peer(id).is_some_and(|peer| peer.store == store);
     let transferee = match command {
         AdminCommand::TransferLeader { to } => Some(*to),
         AdminCommand::Step(OperatorStep::TransferLeader { to }) => Some(to.id),
         _ => None,
     };
     let is_done = match (command, fact) {
-        (AdminCommand::CompactLog { .. }, RaftFact::Compacted { .. }) => was_asked,
-        (AdminCommand::SendSnapshot { to }, RaftFact::SnapshotRestored { .. }) => is_here(*to),
+        (AdminCommand::CompactLog { .. }, RaftFact::Compacted { .. }) => is_target,
+        (AdminCommand::SendSnapshot { to }, RaftFact::SnapshotRestored { .. }) => is_on_store(*to),
         (
             _,
             RaftFact::RoleChanged {
                 role: Role::Leader, ..
             },
-        ) => transferee.is_some_and(is_here),
+        ) => transferee.is_some_and(is_on_store),
         (_, RaftFact::TransferEnded { to, end }) if transferee == Some(*to) => {
             return Some(AdminState::Failed(match end {
                 // The transferee's election normally deposes the leader.
                 TransferEnd::Deposed => return None,
                 TransferEnd::TimedOut => AdminError::TimedOut,
-                TransferEnd::Cancelled => AdminError::Canceled,
+                TransferEnd::Canceled => AdminError::Canceled,
                 TransferEnd::Removed => AdminError::NotVoter,
             }));
         }

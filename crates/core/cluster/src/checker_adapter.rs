@@ -22,7 +22,7 @@ pub fn new_checker(first: &Region) -> Checker {
     let voters = first.peers.iter().map(|peer| peer.id).collect();
     let mut checker = Checker::new();
     checker.begin();
-    checker.bootstrap(first.id, &ConfState::of_voters(voters));
+    checker.bootstrap(first.id, &ConfState::from_voters(voters));
     checker
 }
 
@@ -38,9 +38,9 @@ pub fn check_events(checker: &mut Checker, events: &[Observed]) -> Result<(), Bo
             HostEvent::Sent(message) => Observation::Sent(message),
             HostEvent::Written(change) => Observation::Disk(change),
             HostEvent::Data(change) => Observation::Data(change),
-            HostEvent::Asked(request) => Observation::Asked(request),
-            HostEvent::Answered(reply) => Observation::Answered(reply),
-            HostEvent::Routed(reply) => Observation::Routed(reply),
+            HostEvent::Request(request) => Observation::Request(request),
+            HostEvent::Reply(reply) => Observation::Reply(reply),
+            HostEvent::RouteReply(reply) => Observation::RouteReply(reply),
             HostEvent::Down => Observation::Down,
             // `HostEvent::Down` follows.
             HostEvent::Stopped(_) => continue,
@@ -60,13 +60,13 @@ pub fn changes(write: &DiskWrite) -> impl Iterator<Item = DiskChange> + use<> {
     let mut changes = Changes::default();
     for op in &write.ops {
         match op {
-            RowOp::Put(row) => put(row, &mut changes),
-            RowOp::DeleteRange { from, to } => deleted(from, to, &mut changes),
+            RowOp::Put(row) => record_put(row, &mut changes),
+            RowOp::DeleteRange { from, to } => record_range_delete(from, to, &mut changes),
             RowOp::Delete(RowKey::RaftState { region }) => {
-                of(*region, &mut changes).hard_state = None;
+                change_for(*region, &mut changes).hard_state = None;
             }
             RowOp::Delete(RowKey::ApplyState { region }) => {
-                let change = of(*region, &mut changes);
+                let change = change_for(*region, &mut changes);
                 (change.applied, change.truncated) = (None, None);
             }
             RowOp::Delete(_) => {}
@@ -74,9 +74,9 @@ pub fn changes(write: &DiskWrite) -> impl Iterator<Item = DiskChange> + use<> {
     }
     // A snapshot replaces the whole log. The new log begins after the truncated entry.
     for change in changes.values_mut() {
-        let begins = change.truncated.map(|truncated| truncated.index.next());
-        if let (Some(begins), Some(log)) = (begins, &mut change.log) {
-            log.from = log.from.max(begins);
+        let first_index = change.truncated.map(|truncated| truncated.index.next());
+        if let (Some(first_index), Some(log)) = (first_index, &mut change.log) {
+            log.from = log.from.max(first_index);
         }
     }
     changes.into_iter().map(|(_, change)| change)
@@ -84,7 +84,7 @@ pub fn changes(write: &DiskWrite) -> impl Iterator<Item = DiskChange> + use<> {
 
 type Changes = SortedMap<RegionId, DiskChange>;
 
-fn of(region: RegionId, changes: &mut Changes) -> &mut DiskChange {
+fn change_for(region: RegionId, changes: &mut Changes) -> &mut DiskChange {
     changes.entry(region).or_insert_with(|| DiskChange {
         region,
         ..DiskChange::default()
@@ -93,14 +93,14 @@ fn of(region: RegionId, changes: &mut Changes) -> &mut DiskChange {
 
 /// Handles a range deletion. A range that reaches the end of a region's log deletes the entries
 /// starting at `from`. Any other range is a compaction, which the checker sees in `truncated`.
-fn deleted(from: &RowKey, to: &RowKey, changes: &mut Changes) {
+fn record_range_delete(from: &RowKey, to: &RowKey, changes: &mut Changes) {
     let (RowKey::RaftLog { region, first }, RowKey::RaftLog { region: end, .. }) = (from, to)
     else {
         return;
     };
     if end > region {
-        cut(*region, *first, changes);
-        of(*region, changes).replaces_log |= *first == LogIndex::ZERO;
+        truncate_log(*region, *first, changes);
+        change_for(*region, changes).replaces_log |= *first == LogIndex::ZERO;
     }
 }
 
@@ -137,8 +137,8 @@ pub fn data_change(write: &DiskWrite) -> DataChange {
     change
 }
 
-fn cut(region: RegionId, from: LogIndex, changes: &mut Changes) -> &mut LogChange {
-    let log = &mut of(region, changes).log;
+fn truncate_log(region: RegionId, from: LogIndex, changes: &mut Changes) -> &mut LogChange {
+    let log = &mut change_for(region, changes).log;
     let entries = Vec::new();
     let log = log.get_or_insert(LogChange { from, entries });
     log.from = log.from.min(from);
@@ -146,23 +146,23 @@ fn cut(region: RegionId, from: LogIndex, changes: &mut Changes) -> &mut LogChang
     log
 }
 
-fn put(row: &Row, changes: &mut Changes) {
+fn record_put(row: &Row, changes: &mut Changes) {
     match &row.key {
         RowKey::RaftLog { region, .. } => {
             // The checker needs only each entry's index, term and kind.
-            let entries = LogRun::briefs(&row.value.bytes).expect("a row of our own");
+            let entries = LogRun::briefs(&row.value.bytes).expect("a valid row");
             if let Some(first) = entries.first() {
-                let log = cut(*region, first.index, changes);
+                let log = truncate_log(*region, first.index, changes);
                 log.entries.extend(entries);
             }
         }
         RowKey::RaftState { region } => {
-            let state: RaftState = read(row);
-            of(*region, changes).hard_state = Some(state.hard_state);
+            let state: RaftState = decode_row(row);
+            change_for(*region, changes).hard_state = Some(state.hard_state);
         }
         RowKey::ApplyState { region } => {
-            let state: ApplyState = read(row);
-            let change = of(*region, changes);
+            let state: ApplyState = decode_row(row);
+            let change = change_for(*region, changes);
             change.applied = Some(state.applied);
             change.truncated = Some(state.truncated);
         }
@@ -170,17 +170,17 @@ fn put(row: &Row, changes: &mut Changes) {
             let RegionState {
                 state,
                 peer,
-                region: shape,
+                region: metadata,
                 ..
-            } = read(row);
-            of(*region, changes).peer = Some(match state {
-                PeerState::Tombstone { .. } => PeerOnDisk::Gone {
+            } = decode_row(row);
+            change_for(*region, changes).peer = Some(match state {
+                PeerState::Tombstone { .. } => PeerOnDisk::Tombstone {
                     peer,
-                    conf_ver: shape.epoch.conf_ver,
+                    conf_ver: metadata.epoch.conf_ver,
                 },
-                _ => PeerOnDisk::Here {
+                _ => PeerOnDisk::Present {
                     peer,
-                    region: shape,
+                    region: metadata,
                 },
             });
         }
@@ -189,8 +189,8 @@ fn put(row: &Row, changes: &mut Changes) {
 }
 
 /// Decodes a freshly encoded row, skipping checksum verification.
-fn read<T: DeserializeOwned>(row: &Row) -> T {
-    codec::decode(&row.value.bytes).expect("a row of our own")
+fn decode_row<T: DeserializeOwned>(row: &Row) -> T {
+    codec::decode(&row.value.bytes).expect("a valid row")
 }
 
 #[cfg(test)]
@@ -205,12 +205,12 @@ mod tests {
 
     const REGION: RegionId = RegionId::new(1);
 
-    fn key(region: RegionId, first: u64) -> RowKey {
+    fn log_key(region: RegionId, first: u64) -> RowKey {
         let first = LogIndex::new(first);
         RowKey::RaftLog { region, first }
     }
 
-    fn run(first: u64, last: u64) -> RowOp {
+    fn put_entries(first: u64, last: u64) -> RowOp {
         let entry = |index| Entry {
             term: Term::new(2),
             index: LogIndex::new(index),
@@ -219,10 +219,10 @@ mod tests {
         };
         let entries = (first..=last).map(entry).collect();
         let run = Content::RaftLog(LogRun { entries });
-        RowOp::Put(rows::encode(key(REGION, first), &run))
+        RowOp::Put(rows::encode(log_key(REGION, first), &run))
     }
 
-    fn only_change(ops: Vec<RowOp>) -> DiskChange {
+    fn single_change(ops: Vec<RowOp>) -> DiskChange {
         let cycle = Cycle::new(1);
         let mut all: Vec<DiskChange> = changes(&DiskWrite { cycle, ops }).collect();
         assert_eq!(all.len(), 1);
@@ -232,11 +232,11 @@ mod tests {
     #[test]
     fn new_run_overwrites_log_tail() {
         let conflicting = RowOp::DeleteRange {
-            from: key(REGION, 7),
-            to: key(REGION.next(), 0),
+            from: log_key(REGION, 7),
+            to: log_key(REGION.next(), 0),
         };
-        let change = only_change(vec![conflicting, run(7, 8), run(9, 9)]);
-        let log = change.log.expect("the log changed");
+        let change = single_change(vec![conflicting, put_entries(7, 8), put_entries(9, 9)]);
+        let log = change.log.expect("the log should change");
         let indexes: Vec<u64> = log.entries.iter().map(|entry| entry.index.get()).collect();
         assert_eq!((log.from.get(), indexes), (7, vec![7, 8, 9]));
     }
@@ -252,16 +252,16 @@ mod tests {
             truncated,
             truncated_hash: 0,
         };
-        let key_of = RowKey::ApplyState { region: REGION };
-        let change = only_change(vec![
+        let state_key = RowKey::ApplyState { region: REGION };
+        let change = single_change(vec![
             RowOp::DeleteRange {
-                from: key(REGION, 0),
-                to: key(REGION.next(), 0),
+                from: log_key(REGION, 0),
+                to: log_key(REGION.next(), 0),
             },
-            RowOp::Put(rows::encode(key_of, &Content::ApplyState(apply))),
+            RowOp::Put(rows::encode(state_key, &Content::ApplyState(apply))),
         ]);
         assert_eq!(change.truncated, Some(truncated));
-        let log = change.log.expect("the log is gone");
+        let log = change.log.expect("the log should be cleared");
         assert_eq!((log.from.get(), log.entries.len()), (21, 0));
     }
 
@@ -291,18 +291,18 @@ mod tests {
         };
         let key = RowKey::ApplyState { region: REGION };
         let put = RowOp::Put(rows::encode(key.clone(), &Content::ApplyState(apply)));
-        let change = only_change(vec![put, RowOp::Delete(key)]);
+        let change = single_change(vec![put, RowOp::Delete(key)]);
         assert_eq!((change.applied, change.truncated), (None, None));
     }
 
     #[test]
     fn compaction_keeps_log_tail() {
         let compaction = RowOp::DeleteRange {
-            from: key(REGION, 0),
-            to: key(REGION, 6),
+            from: log_key(REGION, 0),
+            to: log_key(REGION, 6),
         };
-        let change = only_change(vec![compaction, run(9, 9)]);
-        let log = change.log.expect("an entry came");
+        let change = single_change(vec![compaction, put_entries(9, 9)]);
+        let log = change.log.expect("an entry should be appended");
         assert_eq!(log.from.get(), 9);
     }
 }

@@ -28,7 +28,7 @@ use serde::Serialize;
 use types::{
     action::OperationId,
     event::EventId,
-    frame::{OPERATIONS_SHOWN, OperationFrame, OperationState},
+    frame::{MAX_FRAME_OPERATIONS, OperationFrame, OperationState},
     id::{ClientId, RegionId, StoreId},
     scheduler::{RouteReply, RouteRequest},
     settings::Settings,
@@ -40,7 +40,7 @@ use types::{
 use self::{
     rejection::Rejection,
     routes::Routes,
-    search::{LeaderSearch, answered_recently, may_have_moved},
+    search::{LeaderSearch, may_have_moved, replied_recently},
 };
 use crate::{
     network::draw_client_latency,
@@ -53,7 +53,7 @@ use crate::{
 /// The linear backoff increment between attempts, in milliseconds.
 const BACKOFF_STEP_MS: u64 = 20;
 /// The maximum backoff between attempts, in milliseconds.
-const BACKOFF_MAX_MS: u64 = 200;
+const MAX_BACKOFF_MS: u64 = 200;
 /// The number of rejections after which the client stops following hints and probes for the leader.
 const REJECTIONS_PER_SEARCH: u32 = 6;
 /// How long a scan retries each additional region, in milliseconds (TinyKV's request timeout).
@@ -89,7 +89,7 @@ pub(crate) struct Client {
     routes: Routes,
     /// When each store last replied. A store is removed when it refuses a connection or times out,
     /// and added back on its next reply.
-    answered_at: SortedMap<StoreId, VirtualTime>,
+    last_reply_at: SortedMap<StoreId, VirtualTime>,
     requests: u64,
     last_operation: u64,
     /// The last saved operation number from earlier segments. The actual number may have been
@@ -122,9 +122,9 @@ struct Operation {
     is_overdue: bool,
     deadline: Option<Key>,
     retry: Option<Key>,
-    refusals: u32,
+    rejections: u32,
     /// The number of rejections that do not count toward the next leader search.
-    refusals_at_search: u32,
+    rejections_at_search: u32,
 }
 
 impl Operation {
@@ -141,8 +141,8 @@ impl Operation {
             is_overdue: false,
             deadline: None,
             retry: None,
-            refusals: 0,
-            refusals_at_search: 0,
+            rejections: 0,
+            rejections_at_search: 0,
         }
     }
 }
@@ -165,7 +165,7 @@ impl Operation {
 
     /// The backoff before the next attempt, in milliseconds.
     fn backoff_ms(&self) -> u64 {
-        (BACKOFF_STEP_MS * u64::from(self.refusals)).min(BACKOFF_MAX_MS)
+        (BACKOFF_STEP_MS * u64::from(self.rejections)).min(MAX_BACKOFF_MS)
     }
 
     /// The command for the next attempt. For a scan, it covers only the remaining range.
@@ -180,7 +180,7 @@ impl Operation {
             return Some(result);
         };
         let count = u32::try_from(pairs.len()).unwrap_or(u32::MAX);
-        let rest = rest_of_scan(self.command(), &self.region_end, count);
+        let rest = remaining_scan(self.command(), &self.region_end, count);
         let scan = self.scan.take();
         let mut found = scan.map(|scan| scan.found).unwrap_or_default();
         found.extend(pairs);
@@ -198,14 +198,14 @@ impl Operation {
 impl Client {
     /// Creates a client whose route cache contains only `region`.
     pub(crate) fn new(id: ClientId, region: Region, generator: Option<OperationGenerator>) -> Self {
-        Self::with_routes(id, Routes::of(region), generator)
+        Self::with_routes(id, Routes::with_region(region), generator)
     }
 
     fn with_routes(id: ClientId, routes: Routes, generator: Option<OperationGenerator>) -> Self {
         Self {
             id,
             routes,
-            answered_at: SortedMap::new(),
+            last_reply_at: SortedMap::new(),
             requests: 0,
             last_operation: 0,
             earlier_operations: 0,
@@ -223,7 +223,11 @@ impl Client {
 
     /// Stops generating operations if this client belongs to the user's workload.
     pub(crate) fn stop_workload(&mut self) {
-        if let Some(generator) = self.generator.as_mut().filter(|it| it.is_user_workload()) {
+        if let Some(generator) = self
+            .generator
+            .as_mut()
+            .filter(|generator| generator.is_user_workload())
+        {
             generator.stop();
         }
     }
@@ -235,7 +239,7 @@ impl Client {
     }
 
     /// Starts recording this client's operations in the history. Workload clients always record.
-    pub(crate) fn record(&mut self) {
+    pub(crate) fn enable_history(&mut self) {
         self.is_recorded = true;
     }
 
@@ -301,12 +305,12 @@ impl Client {
         match self.first_open().filter(|_| has_session(ctx)) {
             Some((earlier, is_overdue)) if earlier != id => {
                 if is_overdue {
-                    self.settle(earlier, OperationState::Unknown { since: ctx.now }, ctx);
+                    self.finish(earlier, OperationState::Unknown { since: ctx.now }, ctx);
                 }
             }
             _ => self.send_with_deadline(id, ctx),
         }
-        self.evict_old();
+        self.evict_finished();
         id
     }
 
@@ -322,16 +326,16 @@ impl Client {
         let operation = self
             .operations
             .get_mut(&id)
-            .expect("an open operation is kept");
-        let Some(known) = self.routes.find(operation.command().key()) else {
+            .expect("open operation is tracked");
+        let Some(cached) = self.routes.find(operation.command().key()) else {
             self.wait_for_route(id, ctx);
             return;
         };
-        let store = operation.frame.via.unwrap_or_else(|| known.store());
-        (operation.region, operation.epoch) = (known.region.id, known.region.epoch);
-        operation.region_end = known.region.end.clone();
-        let needs_probe = !answered_recently(&self.answered_at, store, ctx)
-            || operation.refusals >= operation.refusals_at_search + REJECTIONS_PER_SEARCH;
+        let store = operation.frame.via.unwrap_or_else(|| cached.store());
+        (operation.region, operation.epoch) = (cached.region.id, cached.region.epoch);
+        operation.region_end = cached.region.end.clone();
+        let needs_probe = !replied_recently(&self.last_reply_at, store, ctx)
+            || operation.rejections >= operation.rejections_at_search + REJECTIONS_PER_SEARCH;
         if operation.frame.via.is_none() && needs_probe {
             self.search_leader(id, ctx);
             return;
@@ -347,8 +351,8 @@ impl Client {
                 client: self.id,
                 seq: ctx.unique_number(self.requests),
             },
-            region: known.region.id,
-            epoch: known.region.epoch,
+            region: cached.region.id,
+            epoch: cached.region.epoch,
             command: operation.command().clone(),
             // Stores require increasing sequence numbers, but the saved number may be too low. Each
             // segment therefore counts from 1 within its own range.
@@ -379,8 +383,8 @@ impl Client {
     }
 
     /// Handles a reply from a store.
-    pub(crate) fn reply(&mut self, from: StoreId, reply: Reply, ctx: &mut ClientContext<'_>) {
-        self.answered_at.insert(from, ctx.now);
+    pub(crate) fn on_reply(&mut self, from: StoreId, reply: Reply, ctx: &mut ClientContext<'_>) {
+        self.last_reply_at.insert(from, ctx.now);
         let Some(id) = self.take_attempt(reply.id) else {
             self.on_probe_response(from, &reply, ctx);
             return;
@@ -393,19 +397,19 @@ impl Client {
                 self.routes.on_success(operation.region, from);
                 let at = ctx.now;
                 match operation.add_result(result, at) {
-                    Some(result) => self.settle(id, OperationState::Done { at, result }, ctx),
+                    Some(result) => self.finish(id, OperationState::Done { at, result }, ctx),
                     None => self.continue_scan(id, ctx),
                 }
             }
             Err(error) => {
-                self.learn_route(id, from, &error);
+                self.update_route(id, from, &error);
                 if may_have_moved(&error)
                     && let Some(operation) = self.operations.get(&id)
                 {
                     let key = operation.command().key().clone();
-                    self.find_route(key, ctx);
+                    self.query_scheduler(key, ctx);
                 }
-                self.refused(id, Rejection::Error(error), ctx);
+                self.on_rejection(id, Rejection::Error(error), ctx);
             }
         }
     }
@@ -420,27 +424,27 @@ impl Client {
             return;
         }
         operation.in_flight = None;
-        let waits = [operation.deadline.take(), operation.retry.take()];
-        for key in waits.into_iter().flatten() {
+        let timers = [operation.deadline.take(), operation.retry.take()];
+        for key in timers.into_iter().flatten() {
             ctx.queue.remove(key);
         }
         self.send_with_deadline(id, ctx);
     }
 
     /// Handles a request that reached `store` while its process was down.
-    pub(crate) fn connection_refused(
+    pub(crate) fn on_connection_refused(
         &mut self,
         store: StoreId,
         request: RequestId,
         ctx: &mut ClientContext<'_>,
     ) {
-        self.answered_at.remove(&store);
+        self.last_reply_at.remove(&store);
         let Some(id) = self.take_attempt(request) else {
             self.on_leader_reported(store, request, None, ctx);
             return;
         };
         self.try_next_store(id, store);
-        self.refused(id, Rejection::ConnectionRefused, ctx);
+        self.on_rejection(id, Rejection::ConnectionRefused, ctx);
     }
 
     fn take_attempt(&mut self, request: RequestId) -> Option<OperationId> {
@@ -452,7 +456,7 @@ impl Client {
         Some(id)
     }
 
-    fn learn_route(&mut self, id: OperationId, from: StoreId, error: &ReplyError) {
+    fn update_route(&mut self, id: OperationId, from: StoreId, error: &ReplyError) {
         let Some(region) = self.operations.get(&id).map(|operation| operation.region) else {
             return;
         };
@@ -513,26 +517,26 @@ impl Client {
     }
 
     /// Handles an operation's deadline. Scans and session operations may continue; others end.
-    pub(crate) fn deadline(&mut self, id: OperationId, ctx: &mut ClientContext<'_>) {
+    pub(crate) fn on_deadline(&mut self, id: OperationId, ctx: &mut ClientContext<'_>) {
         let Some(operation) = self.operations.get_mut(&id) else {
             return;
         };
         operation.deadline = None;
-        let (asked, is_in_flight) = (operation.frame.asked, operation.in_flight.is_some());
+        let (target, is_in_flight) = (operation.frame.asked, operation.in_flight.is_some());
         let scan = operation.scan.as_ref();
         let is_scanning = scan.is_some_and(|scan| ctx.now < scan.until);
         let (region, is_undetermined) = (operation.region, operation.is_undetermined);
         let is_searching = operation.search.has_started();
-        if let Some(store) = asked.filter(|_| is_in_flight) {
-            self.answered_at.remove(&store);
+        if let Some(store) = target.filter(|_| is_in_flight) {
+            self.last_reply_at.remove(&store);
             self.routes.on_timeout(region, store);
         }
         let may_take_effect = is_undetermined || self.unanswered.values().any(|open| *open == id);
         let mut later = self.operations.range((Excluded(id), Unbounded));
-        let next_waits = has_session(ctx) && later.any(|(_, operation)| operation.is_open());
+        let has_queued_next = has_session(ctx) && later.any(|(_, operation)| operation.is_open());
         // During a leader search, no store has rejected the operation yet.
         let is_undecided = may_take_effect || is_searching;
-        if (is_scanning || has_session(ctx) && is_undecided) && !next_waits {
+        if (is_scanning || has_session(ctx) && is_undecided) && !has_queued_next {
             if let Some(operation) = self.operations.get_mut(&id) {
                 operation.is_overdue = true;
             }
@@ -543,11 +547,11 @@ impl Client {
                 self.reset_deadline(id, ctx);
             }
         } else if may_take_effect {
-            self.settle(id, OperationState::Unknown { since: ctx.now }, ctx);
+            self.finish(id, OperationState::Unknown { since: ctx.now }, ctx);
         } else {
             // The cached route failed, so make the next operation start with a leader search.
-            self.answered_at.clear();
-            self.settle(id, OperationState::NeverSent { at: ctx.now }, ctx);
+            self.last_reply_at.clear();
+            self.finish(id, OperationState::NeverSent { at: ctx.now }, ctx);
         }
     }
 
@@ -582,13 +586,13 @@ impl Client {
         if is_overdue || !ctx.settings.scheduler {
             self.search_leader(id, ctx);
         } else {
-            self.send_after(id, BACKOFF_MAX_MS.min(scheduler_ms), ctx);
+            self.send_after(id, MAX_BACKOFF_MS.min(scheduler_ms), ctx);
         }
-        self.find_route(key, ctx);
+        self.query_scheduler(key, ctx);
     }
 
     /// Asks the scheduler for the region of a key, if the cluster has a scheduler.
-    fn find_route(&mut self, key: Bytes, ctx: &mut ClientContext<'_>) {
+    fn query_scheduler(&mut self, key: Bytes, ctx: &mut ClientContext<'_>) {
         if !ctx.settings.scheduler {
             return;
         }
@@ -605,30 +609,30 @@ impl Client {
 
     /// Handles the scheduler's route reply and immediately sends the operations that were waiting
     /// for it.
-    pub(crate) fn routed(&mut self, reply: RouteReply, ctx: &mut ClientContext<'_>) {
+    pub(crate) fn on_route_reply(&mut self, reply: RouteReply, ctx: &mut ClientContext<'_>) {
         let Some(route) = reply.route else {
             return;
         };
         let (region, start) = (route.region.id, route.region.start.clone());
         // If the region is stale, so is its leader.
-        let is_newer = self.routes.learn(route.region);
+        let is_newer = self.routes.update(route.region);
         let leader = route.leader.map(|leader| leader.store);
         let leader = leader.filter(|_| is_newer);
         if let Some(leader) = leader {
             self.routes.set_leader_if_unknown(region, leader);
         }
-        let waits = |operation: &Operation| {
+        let is_waiting = |operation: &Operation| {
             let is_open = operation.frame.state == OperationState::Open;
             let key = operation.command().key();
-            let held = self.routes.find(key);
+            let entry = self.routes.find(key);
             is_open
                 && operation.retry.is_some()
                 && operation.region == RegionId::ZERO
-                && held.is_some_and(|known| known.region.start == start)
+                && entry.is_some_and(|cached| cached.region.start == start)
         };
         let waiting = self.operations.iter();
         let waiting: Vec<OperationId> = waiting
-            .filter(|(_, operation)| waits(operation))
+            .filter(|(_, operation)| is_waiting(operation))
             .map(|(id, _)| *id)
             .collect();
         for id in waiting {
@@ -638,7 +642,7 @@ impl Client {
 
     /// Sets an operation's result; an unknown result may still be resolved later. A session then
     /// sends its next operation.
-    fn settle(&mut self, id: OperationId, state: OperationState, ctx: &mut ClientContext<'_>) {
+    fn finish(&mut self, id: OperationId, state: OperationState, ctx: &mut ClientContext<'_>) {
         let Some(operation) = self.operations.get_mut(&id) else {
             return;
         };
@@ -654,7 +658,7 @@ impl Client {
         if let (Some(generator), OperationState::Done { result, .. }) =
             (&mut self.generator, &state)
         {
-            generator.learn(&operation.frame.command, result);
+            generator.cache_result(&operation.frame.command, result);
             let latency_us = ctx.now.since(operation.frame.submitted);
             ctx.latency_us = generator.is_user_workload().then_some(latency_us);
         }
@@ -666,21 +670,22 @@ impl Client {
                 state,
             });
         }
-        let waits = |generator: &OperationGenerator| generator.open_max().is_none();
-        if was_open && self.generator.as_ref().is_some_and(waits) {
+        let is_closed_loop = |generator: &OperationGenerator| generator.max_open().is_none();
+        if was_open && self.generator.as_ref().is_some_and(is_closed_loop) {
             self.schedule_next_operation(ctx);
         }
         if let Some((next, _)) = self.first_open().filter(|_| was_open && has_session(ctx)) {
             self.send_with_deadline(next, ctx);
         }
-        self.evict_old();
+        self.evict_finished();
     }
 
     /// Schedules the next operation after a random delay, if the client belongs to a workload.
     pub(crate) fn schedule_next_operation(&mut self, ctx: &mut ClientContext<'_>) {
         if let Some(generator) = &mut self.generator {
-            let due = after_ms(ctx.now, generator.draw_pause());
-            ctx.queue.push(due, Event::Think { client: self.id });
+            let due = after_ms(ctx.now, generator.draw_think_time());
+            ctx.queue
+                .push(due, Event::NextOperation { client: self.id });
         }
     }
 
@@ -691,7 +696,7 @@ impl Client {
             return;
         };
         let command = generator.draw_command(self.id, event);
-        if let Some(open_max) = generator.open_max() {
+        if let Some(open_max) = generator.max_open() {
             self.schedule_next_operation(ctx);
             let states = self
                 .operations
@@ -708,17 +713,19 @@ impl Client {
         self.submit(command, None, ctx);
     }
 
-    /// Drops old finished operations, keeping the newest [`OPERATIONS_SHOWN`] and all open ones.
-    fn evict_old(&mut self) {
-        if self.operations.len() <= OPERATIONS_SHOWN {
+    /// Drops old finished operations, keeping the newest [`MAX_FRAME_OPERATIONS`] and all open
+    /// ones.
+    fn evict_finished(&mut self) {
+        if self.operations.len() <= MAX_FRAME_OPERATIONS {
             return;
         }
-        let Some((oldest_shown, _)) = self.operations.iter().rev().nth(OPERATIONS_SHOWN - 1) else {
+        let Some((oldest_shown, _)) = self.operations.iter().rev().nth(MAX_FRAME_OPERATIONS - 1)
+        else {
             return;
         };
         let older = self.operations.range(..*oldest_shown);
-        let settled = older.filter(|(_, operation)| operation.frame.state != OperationState::Open);
-        let old: Vec<OperationId> = settled.map(|(id, _)| *id).collect();
+        let finished = older.filter(|(_, operation)| operation.frame.state != OperationState::Open);
+        let old: Vec<OperationId> = finished.map(|(id, _)| *id).collect();
         for id in old {
             self.operations.remove(&id);
             self.unanswered.retain(|_, operation| *operation != id);
@@ -728,7 +735,7 @@ impl Client {
 
 /// Returns the remainder of a scan after a region that ends at `region_end` returned `found` pairs,
 /// or `None` if the scan is complete.
-fn rest_of_scan(scan: &Command, region_end: &Bytes, found: u32) -> Option<Command> {
+fn remaining_scan(scan: &Command, region_end: &Bytes, found: u32) -> Option<Command> {
     let Command::Scan { cf, end, limit, .. } = scan else {
         return None;
     };

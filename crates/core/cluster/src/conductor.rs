@@ -42,12 +42,12 @@ use crate::{
     invariant_monitor::InvariantMonitor,
     network::{Network, NetworkCounts},
     projection::Projection,
-    queue::{Event, Queue, whole_ms},
-    recording::{AnswerHash, Checkpoint, ExternalInput, Position, Recorder},
+    queue::{Event, Queue, ceil_ms},
+    recording::{Checkpoint, ExternalInput, OutputHash, Position, Recorder},
     rng::Rng,
     round::{HostEffect, Round},
-    saved::{PENDING_ADMIN_MAX, SavedCluster, SavedLife, SavedStore, newest_operations},
-    slot::{Load, Slot, SlotLife},
+    saved::{MAX_PENDING_ADMIN, SavedCluster, SavedProcessState, SavedStore, newest_operations},
+    slot::{Load, ProcessState, Slot},
     workload::{History, HistoryEvent, KeyTable, LoadMeter, OperationGenerator, WorkloadPlan},
 };
 use buffer_pool::BufferPool;
@@ -94,7 +94,7 @@ pub struct Conductor {
     /// Writes that the host has completed ahead of their simulated completion time. Excluded from
     /// the state, because the run must not depend on the host's speed.
     #[serde(skip)]
-    really_durable: SortedSet<(StoreId, Cycle)>,
+    completed_writes: SortedSet<(StoreId, Cycle)>,
     #[serde(skip)]
     effects: Vec<HostEffect>,
     #[serde(skip)]
@@ -112,18 +112,18 @@ pub struct Conductor {
     #[serde(skip)]
     meter: LoadMeter,
     #[serde(skip)]
-    spare: BufferPool,
+    buffers: BufferPool,
 }
 
 /// A round that is waiting for store outputs.
 #[derive(Debug, Clone, Default, Serialize)]
 struct OpenRound {
-    owed: SortedMap<StoreId, OwedAnswer>,
+    pending: SortedMap<StoreId, PendingOutput>,
 }
 
 /// The output expected from one store in an open round.
 #[derive(Debug, Clone, Serialize)]
-struct OwedAnswer {
+struct PendingOutput {
     incarnation: Incarnation,
     /// The event from which the output's message IDs are derived.
     event: EventId,
@@ -176,7 +176,7 @@ impl Conductor {
             clients: SortedMap::new(),
             client_loss: None,
             round: None,
-            really_durable: SortedSet::new(),
+            completed_writes: SortedSet::new(),
             effects: Vec::new(),
             recorder: Some(Recorder::new(segment, saved.clone())),
             projection: Projection::new(&region),
@@ -185,7 +185,7 @@ impl Conductor {
             invariant_monitor: None,
             counter: FaultCounter::new(settings),
             meter: LoadMeter::default(),
-            spare: BufferPool::default(),
+            buffers: BufferPool::default(),
             region,
         };
         conductor.restore_stores(&saved.stores);
@@ -196,52 +196,52 @@ impl Conductor {
     fn restore_stores(&mut self, stores: &[SavedStore]) {
         for store in stores {
             let (id, incarnation) = (store.id, store.incarnation);
-            let life = match &store.state {
-                SavedLife::Up => SlotLife::Crashed,
-                SavedLife::Crashed => SlotLife::Crashed,
-                SavedLife::Stopped(stop) => SlotLife::Stopped(stop.clone()),
+            let state = match &store.state {
+                SavedProcessState::Up => ProcessState::Crashed,
+                SavedProcessState::Crashed => ProcessState::Crashed,
+                SavedProcessState::Stopped(stop) => ProcessState::Stopped(stop.clone()),
             };
             let slot = Slot {
                 rules: store.rules.clone(),
                 is_full: store.is_full,
                 clock: store.clock,
-                ..Slot::new(id, incarnation, life)
+                ..Slot::new(id, incarnation, state)
             };
             self.slots.insert(id, slot);
             if store.is_full {
                 let (store, full) = (id, true);
                 self.effects.push(HostEffect::Fill { store, full });
             }
-            if store.state == SavedLife::Up {
-                self.start_at(id, whole_ms(self.now));
+            if store.state == SavedProcessState::Up {
+                self.start_store(id, ceil_ms(self.now));
             }
         }
     }
 
     /// Starts a new process for `store`, scheduled to boot at `due`.
-    fn start_at(&mut self, store: StoreId, due: VirtualTime) {
+    fn start_store(&mut self, store: StoreId, due: VirtualTime) {
         let boot = self.queue.push(due, Event::Boot { store });
-        let slot = self.slots.get_mut(&store).expect("a store has a slot");
+        let slot = self.slots.get_mut(&store).expect("unknown store");
         slot.incarnation = slot.incarnation.next();
-        slot.life = SlotLife::Starting(Load::Due {
+        slot.state = ProcessState::Starting(Load::Due {
             boot,
             loaded: false,
         });
         self.effects.push(HostEffect::Load {
             store,
             incarnation: slot.incarnation,
-            image: !slot.image_known,
+            image: !slot.is_image_recorded,
         });
     }
 
     fn restore_clients(&mut self, saved: SavedCluster) {
-        let mut page = Client::new(UI_CLIENT, self.region.clone(), None);
-        page.restore(saved.operations, saved.last_operation, self.now);
-        self.clients.insert(UI_CLIENT, page);
+        let mut ui_client = Client::new(UI_CLIENT, self.region.clone(), None);
+        ui_client.restore(saved.operations, saved.last_operation, self.now);
+        self.clients.insert(UI_CLIENT, ui_client);
         let Some(plan) = self.workload else {
             return;
         };
-        let keys = KeyTable::of(&plan);
+        let keys = KeyTable::new(&plan);
         for nth in 1..=u64::from(plan.clients) {
             let id = UI_CLIENT.plus(nth);
             let (seed, segment) = (self.settings.seed, self.event.segment);
@@ -275,15 +275,15 @@ impl Conductor {
             id: slot.id,
             incarnation: slot.incarnation,
             rules: slot.rules.clone(),
-            state: match &slot.life {
-                SlotLife::Starting(_) | SlotLife::Up => SavedLife::Up,
-                SlotLife::Crashed => SavedLife::Crashed,
-                SlotLife::Stopped(stop) => SavedLife::Stopped(stop.clone()),
+            state: match &slot.state {
+                ProcessState::Starting(_) | ProcessState::Up => SavedProcessState::Up,
+                ProcessState::Crashed => SavedProcessState::Crashed,
+                ProcessState::Stopped(stop) => SavedProcessState::Stopped(stop.clone()),
             },
             is_full: slot.is_full,
             clock: slot.clock,
         };
-        let page = &self.clients[&UI_CLIENT];
+        let ui_client = &self.clients[&UI_CLIENT];
         let admin = self.admin.operations(self.now);
         let pending = admin.filter(|operation| operation.state == AdminState::Pending);
         let pending = pending.map(|operation| operation.action);
@@ -298,21 +298,21 @@ impl Conductor {
             links: self.network.link_overrides(),
             stores: self.slots.values().map(store).collect(),
             next_store: self.next_store,
-            operations: newest_operations(page.operations()),
-            last_operation: page.last_operation(),
+            operations: newest_operations(ui_client.operations()),
+            last_operation: ui_client.last_operation(),
             ids: self.ids,
-            pending_admin: pending.take(PENDING_ADMIN_MAX).collect(),
+            pending_admin: pending.take(MAX_PENDING_ADMIN).collect(),
         }
     }
 
     /// Returns an empty output buffer, reusing a pooled allocation if possible.
     pub fn take_buffer(&mut self) -> Box<Output> {
-        self.spare.output()
+        self.buffers.output()
     }
 
     /// Returns a closed round's buffers to the pool.
-    pub fn reuse(&mut self, round: Round) {
-        self.spare.recycle_round(round);
+    pub fn recycle_round(&mut self, round: Round) {
+        self.buffers.recycle_round(round);
     }
 
     #[must_use]
@@ -360,8 +360,8 @@ impl Conductor {
 
     /// The running stores, excluding late ones. A replay reaches the same state in each of them.
     #[must_use]
-    pub fn running(&self) -> Vec<(StoreId, Incarnation)> {
-        let running = |slot: &&Slot| slot.life == SlotLife::Up && slot.late.is_none();
+    pub fn running_stores(&self) -> Vec<(StoreId, Incarnation)> {
+        let running = |slot: &&Slot| slot.state == ProcessState::Up && slot.late.is_none();
         let slots = self.slots.values().filter(running);
         slots.map(|slot| (slot.id, slot.incarnation)).collect()
     }
@@ -370,12 +370,12 @@ impl Conductor {
     /// that client's writes. Call [`Conductor::take_history`] regularly to keep the history below
     /// its size limit.
     pub fn record_ui_client(&mut self) {
-        let Some(page) = self.clients.get_mut(&UI_CLIENT) else {
+        let Some(ui_client) = self.clients.get_mut(&UI_CLIENT) else {
             return;
         };
-        page.record();
+        ui_client.enable_history();
         // Operations of earlier segments may still take effect.
-        for operation in page.operations() {
+        for operation in ui_client.operations() {
             if matches!(operation.state, OperationState::Unknown { .. }) {
                 let (client, id) = (UI_CLIENT, operation.id);
                 self.history.push(HistoryEvent::Invoked {
@@ -439,12 +439,13 @@ impl Conductor {
 
     /// Enables invariant checking for this segment. Call this before any other method. It does not
     /// affect the run.
-    pub fn watch(&mut self) {
+    pub fn enable_invariant_checks(&mut self) {
         let is_fresh = self.event.segment == 1;
         self.invariant_monitor = Some(InvariantMonitor::new(is_fresh.then_some(&self.region)));
     }
 
-    /// The first invariant violation since [`Conductor::watch`]. Checking stops after a violation.
+    /// The first invariant violation since [`Conductor::enable_invariant_checks`]. Checking stops
+    /// after a violation.
     #[must_use]
     pub fn violation(&self) -> Option<&Violation> {
         self.invariant_monitor
@@ -452,19 +453,19 @@ impl Conductor {
             .and_then(InvariantMonitor::violation)
     }
 
-    /// Statistics on the checks performed since [`Conductor::watch`].
+    /// Statistics on the checks performed since [`Conductor::enable_invariant_checks`].
     #[must_use]
-    pub fn watched(&self) -> Counts {
+    pub fn invariant_counts(&self) -> Counts {
         self.invariant_monitor
             .as_ref()
             .map(InvariantMonitor::counts)
             .unwrap_or_default()
     }
 
-    fn notify_monitor(&mut self, tell: impl FnOnce(&mut InvariantMonitor, Moment)) {
+    fn notify_monitor(&mut self, notify: impl FnOnce(&mut InvariantMonitor, Moment)) {
         let moment = self.moment();
         if let Some(invariant_monitor) = &mut self.invariant_monitor {
-            tell(invariant_monitor, moment);
+            notify(invariant_monitor, moment);
         }
     }
 
@@ -475,7 +476,7 @@ impl Conductor {
     }
 
     /// Takes the hashes of all store outputs since the last call. Used by replay.
-    pub(crate) fn take_output_hashes(&mut self) -> Vec<AnswerHash> {
+    pub(crate) fn take_output_hashes(&mut self) -> Vec<OutputHash> {
         let recorder = self.recorder.as_mut();
         recorder
             .map(Recorder::take_output_hashes)
@@ -490,7 +491,7 @@ impl Conductor {
     /// Whether the next round boots the stores of a resumed cluster.
     #[must_use]
     pub fn is_restarting(&self) -> bool {
-        self.event.segment > 1 && self.event.seq == 0 && self.next_at() == Some(whole_ms(self.now))
+        self.event.segment > 1 && self.event.seq == 0 && self.next_at() == Some(ceil_ms(self.now))
     }
 
     /// The time of the next event.
@@ -537,10 +538,10 @@ impl Conductor {
     pub(crate) fn pending_loads(&self) -> Vec<(StoreId, Option<bool>)> {
         let pending = |slot: &Slot| {
             let is_pending = matches!(
-                slot.life,
-                SlotLife::Starting(Load::Due { loaded: false, .. } | Load::Late)
+                slot.state,
+                ProcessState::Starting(Load::Due { loaded: false, .. } | Load::Late)
             );
-            (slot.id, is_pending.then_some(!slot.image_known))
+            (slot.id, is_pending.then_some(!slot.is_image_recorded))
         };
         self.slots.values().map(pending).collect()
     }
@@ -570,10 +571,10 @@ impl Conductor {
         };
         let result = call(client, &mut ctx);
         if let Some(latency_us) = ctx.latency_us {
-            self.meter.count(self.now, latency_us);
+            self.meter.record(self.now, latency_us);
         }
         if let Some(store) = ctx.ended.filter(|_| id == UI_CLIENT) {
-            self.projection.occurred(Until {
+            self.projection.check_stop_event(Until {
                 store,
                 ..UntilEvent::Operation.anywhere()
             });

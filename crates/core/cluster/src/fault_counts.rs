@@ -3,7 +3,7 @@
 
 use types::{
     disk::{DiskWrite, RowKey, RowOp, Table},
-    event::MadeBy,
+    event::OutputId,
     frame::MessageFrame,
     id::{ClientId, RegionId, StoreId},
     raft::LogIndex,
@@ -47,38 +47,40 @@ pub struct FaultCounts {
 
 #[derive(Debug, Clone)]
 pub(crate) struct FaultCounter {
-    usual: Settings,
+    baseline: Settings,
     /// The most recently sent message that has been delivered, per link and lane.
-    newest: SortedMap<(StoreId, StoreId, (bool, bool)), MadeBy>,
+    newest: SortedMap<(StoreId, StoreId, (bool, bool)), OutputId>,
     /// Messages that the user changed or duplicated. Their delays do not count as network faults.
-    by_hand: SortedSet<MessageKey>,
+    excluded: SortedSet<MessageKey>,
     /// The newest operation of each session that reached a store.
     sessions: SortedMap<ClientId, u64>,
     pub(crate) fault_counts: FaultCounts,
 }
 
 impl FaultCounter {
-    /// Creates a counter. `usual` holds the fault-free settings used as the baseline.
-    pub(crate) fn new(usual: Settings) -> Self {
+    /// Creates a counter. `baseline` holds the fault-free settings used as the baseline.
+    pub(crate) fn new(baseline: Settings) -> Self {
         Self {
-            usual,
+            baseline,
             newest: SortedMap::new(),
-            by_hand: SortedSet::new(),
+            excluded: SortedSet::new(),
             sessions: SortedMap::new(),
             fault_counts: FaultCounts::default(),
         }
     }
 
     /// Counts a message that was just sent.
-    pub(crate) fn sent(&mut self, frame: &MessageFrame, now: VirtualTime, settings: &Settings) {
-        let longest = self.usual.latency_ms_max;
-        if settings.latency_ms_max > longest && frame.due.since(now) > longest * US_PER_MS {
+    pub(crate) fn on_sent(&mut self, frame: &MessageFrame, now: VirtualTime, settings: &Settings) {
+        let max_latency_ms = self.baseline.latency_ms_max;
+        if settings.latency_ms_max > max_latency_ms
+            && frame.due.since(now) > max_latency_ms * US_PER_MS
+        {
             self.fault_counts.slow += 1;
         }
     }
 
     /// Counts a message that was lost at a partition or on a blocked link.
-    pub(crate) fn blocked(&mut self, by_cut: bool) {
+    pub(crate) fn on_blocked(&mut self, by_cut: bool) {
         if by_cut {
             self.fault_counts.cut += 1;
         } else {
@@ -87,13 +89,13 @@ impl FaultCounter {
     }
 
     /// Excludes a message that the user changed or duplicated.
-    pub(crate) fn handled(&mut self, name: MessageKey) {
-        self.by_hand.insert(name);
+    pub(crate) fn exclude(&mut self, key: MessageKey) {
+        self.excluded.insert(key);
     }
 
     /// Counts a message that reached its receiver.
-    pub(crate) fn arrived(&mut self, frame: &MessageFrame) {
-        if self.by_hand.remove(&(frame.id, frame.duplicate)) {
+    pub(crate) fn on_arrived(&mut self, frame: &MessageFrame) {
+        if self.excluded.remove(&(frame.id, frame.duplicate)) {
             return;
         }
         if frame.duplicate {
@@ -101,8 +103,8 @@ impl FaultCounter {
             return;
         }
         let lane = (is_chunk_response(frame.kind), is_short(frame.kind));
-        let way = (frame.from, frame.to, lane);
-        let newest = self.newest.entry(way).or_default();
+        let link = (frame.from, frame.to, lane);
+        let newest = self.newest.entry(link).or_default();
         if frame.id < *newest {
             self.fault_counts.overtaken += 1;
         }
@@ -119,8 +121,8 @@ impl FaultCounter {
     }
 
     /// Counts a write of Raft state as slow if its duration, `us` microseconds, is unusually long.
-    pub(crate) fn writes(&mut self, write: &DiskWrite, us: u64) {
-        if us > self.usual.disk_ms_max * US_PER_MS && holds_raft_state(write) {
+    pub(crate) fn on_write(&mut self, write: &DiskWrite, us: u64) {
+        if us > self.baseline.disk_ms_max * US_PER_MS && holds_raft_state(write) {
             self.fault_counts.slow_writes += 1;
         }
     }
@@ -129,11 +131,11 @@ impl FaultCounter {
 /// Whether a write contains entries, a vote or a snapshot, which other peers may rely on.
 #[must_use]
 pub(crate) fn holds_raft_state(write: &DiskWrite) -> bool {
-    let of_raft = |op: &RowOp| match op {
+    let is_raft_state = |op: &RowOp| match op {
         RowOp::Put(row) => matches!(row.key.table(), Table::RaftLog | Table::RaftState),
         RowOp::Delete(_) | RowOp::DeleteRange { .. } => false,
     };
-    write.ops.iter().any(of_raft) || installs(write)
+    write.ops.iter().any(is_raft_state) || installs_snapshot(write)
 }
 
 pub(crate) fn writes_entries(write: &DiskWrite) -> bool {
@@ -147,10 +149,10 @@ pub(crate) fn writes_entries(write: &DiskWrite) -> bool {
 /// Whether a write replaces a whole log with a snapshot. A write that only deletes a log has no
 /// applied index.
 #[must_use]
-pub(crate) fn installs(write: &DiskWrite) -> bool {
-    let has_applied_index = |wanted: RegionId| {
+pub(crate) fn installs_snapshot(write: &DiskWrite) -> bool {
+    let has_applied_index = |target: RegionId| {
         let is_applied = |op: &RowOp| match op {
-            RowOp::Put(row) => row.key == RowKey::ApplyState { region: wanted },
+            RowOp::Put(row) => row.key == RowKey::ApplyState { region: target },
             RowOp::Delete(_) | RowOp::DeleteRange { .. } => false,
         };
         write.ops.iter().any(is_applied)
@@ -197,23 +199,23 @@ mod tests {
 
     #[test]
     fn only_entries_votes_and_snapshots_are_raft_state() {
-        let of_region = |make: fn(RegionId) -> RowKey| put(make(REGION));
-        let applied = || of_region(|region| RowKey::ApplyState { region });
+        let put_for = |make: fn(RegionId) -> RowKey| put(make(REGION));
+        let applied = || put_for(|region| RowKey::ApplyState { region });
         let entries = write(vec![put(log_from(REGION))]);
-        let vote = write(vec![of_region(|region| RowKey::RaftState { region })]);
+        let vote = write(vec![put_for(|region| RowKey::RaftState { region })]);
         assert!(holds_raft_state(&entries) && holds_raft_state(&vote));
         // Both rows can be rebuilt from the log.
         assert!(!holds_raft_state(&write(vec![
             applied(),
             put(RowKey::LastCycle)
         ])));
-        let no_log = || RowOp::DeleteRange {
+        let delete_log = || RowOp::DeleteRange {
             from: log_from(REGION),
             to: log_from(REGION.next()),
         };
-        let snapshot = write(vec![no_log(), applied()]);
-        assert!(holds_raft_state(&snapshot) && installs(&snapshot));
+        let snapshot = write(vec![delete_log(), applied()]);
+        assert!(holds_raft_state(&snapshot) && installs_snapshot(&snapshot));
         // A removed peer deletes its log and has no snapshot.
-        assert!(!holds_raft_state(&write(vec![no_log()])));
+        assert!(!holds_raft_state(&write(vec![delete_log()])));
     }
 }

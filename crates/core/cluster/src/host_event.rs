@@ -28,11 +28,11 @@ pub enum HostEvent {
     /// The store sent a message to another store.
     Sent(StoreMessage),
     /// A client's request arrived.
-    Asked(Request),
+    Request(Request),
     /// The store replied to a client.
-    Answered(Reply),
+    Reply(Reply),
     /// The scheduler answered a client's route request.
-    Routed(RouteReply),
+    RouteReply(RouteReply),
     /// A write became durable. There is one such event for each region that it changed.
     Written(DiskChange),
     /// The keys changed by the write that just became durable.

@@ -36,7 +36,7 @@ impl IdAllocator {
         }
     }
 
-    pub(crate) fn highest(self) -> u64 {
+    pub(crate) fn max_id(self) -> u64 {
         self.region.get().max(self.peer.get())
     }
 

@@ -37,7 +37,7 @@ struct Disk {
     /// The newest write that the store started, or that its disk held when it was loaded.
     last: Cycle,
     /// Writes that may not be durable yet, and their changes.
-    open: VecDeque<(Cycle, Vec<DiskChange>)>,
+    pending: VecDeque<(Cycle, Vec<DiskChange>)>,
     /// Whether the disk contains a write that appeared in no output.
     has_unknown_write: bool,
 }
@@ -76,32 +76,33 @@ impl InvariantMonitor {
             self.observe(moment, store, Observation::Sent(message));
         }
         for reply in &output.replies {
-            self.observe(moment, store, Observation::Answered(reply));
+            self.observe(moment, store, Observation::Reply(reply));
         }
         for reply in &output.routes {
-            self.observe(moment, store, Observation::Routed(reply));
+            self.observe(moment, store, Observation::RouteReply(reply));
         }
         if let Some(write) = &output.write {
-            self.write_started(store, write);
+            self.on_write_started(store, write);
         }
     }
 
     /// Observes a client request just before it reaches a store.
     pub(crate) fn on_request(&mut self, moment: Moment, store: StoreId, request: &Request) {
-        self.observe(moment, store, Observation::Asked(request));
+        self.observe(moment, store, Observation::Request(request));
     }
 
-    fn write_started(&mut self, store: StoreId, write: &DiskWrite) {
+    fn on_write_started(&mut self, store: StoreId, write: &DiskWrite) {
         let disk = self.disks.entry(store).or_default();
         disk.last = write.cycle;
-        disk.open.push_back((write.cycle, changes(write).collect()));
+        disk.pending
+            .push_back((write.cycle, changes(write).collect()));
     }
 
     /// Observes that a store's writes up to `cycle` are durable, before the store is notified.
-    pub(crate) fn durable(&mut self, moment: Moment, store: StoreId, cycle: Cycle) {
+    pub(crate) fn on_durable(&mut self, moment: Moment, store: StoreId, cycle: Cycle) {
         let disk = self.disks.entry(store).or_default();
         let mut done = Vec::new();
-        while let Some((_, changes)) = disk.open.pop_front_if(|(open, _)| *open <= cycle) {
+        while let Some((_, changes)) = disk.pending.pop_front_if(|(pending, _)| *pending <= cycle) {
             done.extend(changes);
         }
         for change in &done {
@@ -110,15 +111,15 @@ impl InvariantMonitor {
     }
 
     /// Observes the exit of a store's process.
-    pub(crate) fn ended(&mut self, moment: Moment, store: StoreId) {
+    pub(crate) fn on_process_end(&mut self, moment: Moment, store: StoreId) {
         self.observe(moment, store, Observation::Down);
     }
 
     /// Observes a starting store whose disk contains the writes up to `cycle`.
-    pub(crate) fn loaded(&mut self, moment: Moment, store: StoreId, cycle: Cycle) {
-        self.durable(moment, store, cycle);
+    pub(crate) fn on_loaded(&mut self, moment: Moment, store: StoreId, cycle: Cycle) {
+        self.on_durable(moment, store, cycle);
         let disk = self.disks.entry(store).or_default();
-        disk.open.clear();
+        disk.pending.clear();
         // The flag stays set if the store crashes again before its first output.
         disk.has_unknown_write |= cycle > disk.last;
         disk.last = cycle;

@@ -8,7 +8,7 @@
 //!
 //! This crate uses no real clocks, threads or browser APIs.
 //!
-//! A store's *answer* is its output for one call: messages, a disk write, and *facts* (reports such
+//! A store's *output* is the result of one call: messages, a disk write, and *facts* (reports such
 //! as "became leader"). `docs/reference/glossary.md` explains other terms, such as *round* and
 //! *segment*.
 
@@ -45,13 +45,13 @@ pub use crate::memory_host::{MemoryHost, Report, report_late};
 pub use crate::network::NetworkCounts;
 pub use crate::node::{Node, RuleRegistries, Server, call_node, check_rules};
 pub use crate::recording::{
-    AnswerHash, CHUNK_BYTES_MAX, CYCLE_MAX, Checkpoint, ENGINE_VERSION, ExternalInput, INSTANT_MAX,
+    Checkpoint, ENGINE_VERSION, ExternalInput, MAX_CHUNK_BYTES, MAX_CYCLE, MAX_INSTANT, OutputHash,
     Position, RECORDING_VERSION, RecordedInput, Recording, RecordingError, Segment,
 };
 pub use crate::round::{Delivery, HostEffect, Next, Round, StoreRequest};
-pub use crate::saved::{SAVED_VERSION, SavedCluster, SavedError, SavedLife, SavedStore};
+pub use crate::saved::{SAVED_VERSION, SavedCluster, SavedError, SavedProcessState, SavedStore};
 pub use crate::workload::{
-    ClientLoop, Converted, HISTORY_LENGTH_MAX, History, HistoryEvent, HistoryJudge, InvalidHistory,
-    KeyChoice, WORKLOAD_CLIENTS_MAX, WORKLOAD_KEYS_MAX, WORKLOAD_OPEN_MAX, WORKLOAD_THINK_MS_MAX,
-    WorkloadPlan, key_of,
+    ClientLoop, Converted, History, HistoryChecker, HistoryEvent, InvalidHistory, KeyChoice,
+    MAX_HISTORY_LENGTH, MAX_WORKLOAD_CLIENTS, MAX_WORKLOAD_KEYS, MAX_WORKLOAD_OPEN,
+    MAX_WORKLOAD_THINK_MS, WorkloadPlan, decode_key,
 };

@@ -11,7 +11,7 @@ use raftstore::{image::MemoryDisk, rows};
 use serde::{Deserialize, Serialize};
 use types::{
     disk::DiskImage,
-    frame::Owed,
+    frame::PendingIo,
     id::{Cycle, StoreId},
     io::{Output, Stop},
     sorted::SortedMap,
@@ -35,13 +35,13 @@ pub enum Report {
     /// The disk is unusable, and a retry will not help.
     LoadFailed(Stop),
     /// The result of a [`StoreRequest`](crate::StoreRequest).
-    Answer(Box<Output>),
+    Output(Box<Output>),
 }
 
 impl Report {
     /// Builds the report for loading a disk that contains `image`.
     #[must_use]
-    pub fn of_load(image: &DiskImage, wants_image: bool) -> Self {
+    pub fn from_load(image: &DiskImage, wants_image: bool) -> Self {
         rows::last_cycle(image).map_or_else(Self::LoadFailed, |cycle| Self::Loaded {
             cycle,
             image: wants_image.then(|| image.clone()),
@@ -92,7 +92,7 @@ impl<N: Node> MemoryHost<N> {
                 None if machine.node().is_none() => host.crash(store),
                 None => host.flush(conductor, store),
             }
-            let late = late.map(|late| (store, Report::Answer(late)));
+            let late = late.map(|late| (store, Report::Output(late)));
             host.reports.extend(late);
         }
         host
@@ -141,11 +141,11 @@ impl<N: Node> MemoryHost<N> {
         for delivery in &round.deliveries {
             let (store, mut output) = (delivery.store, conductor.take_buffer());
             let machine = self.machines.get_mut(&store);
-            let machine = machine.expect("a store is loaded before it is called");
+            let machine = machine.expect("store was not loaded");
             machine.run(&delivery.request, &self.setup, &mut output);
-            self.reports.push_back((store, Report::Answer(output)));
+            self.reports.push_back((store, Report::Output(output)));
         }
-        conductor.reuse(round);
+        conductor.recycle_round(round);
     }
 
     /// Removes the oldest queued report. Pass it to [`deliver`](Self::deliver).
@@ -171,11 +171,11 @@ impl<N: Node> MemoryHost<N> {
                 conductor.load_failed(store, stop.clone());
                 Some(stop)
             }
-            Report::Answer(output) => {
+            Report::Output(output) => {
                 let is_lost = conductor.crashes_at_vote(store) && has_voted(&output);
                 let write = output.write.clone().filter(|_| !is_lost);
                 let stop = output.stop.clone();
-                conductor.answer(store, output);
+                conductor.submit_output(store, output);
                 if let (Some(machine), Some(write)) = (self.machines.get_mut(&store), write) {
                     machine.queue_write(write);
                     self.flush(conductor, store);
@@ -188,7 +188,7 @@ impl<N: Node> MemoryHost<N> {
 
     fn load(&mut self, store: StoreId, wants_image: bool) {
         self.crash(store);
-        let report = Report::of_load(&self.open_disk(store).image(), wants_image);
+        let report = Report::from_load(&self.open_disk(store).image(), wants_image);
         self.reports.push_back((store, report));
     }
 
@@ -225,7 +225,9 @@ impl<N: Node> MemoryHost<N> {
                     return true;
                 }
                 // All reports are delivered, so waiting would not help.
-                Next::Held(owed) => owed.into_iter().for_each(|it| report_late(conductor, it)),
+                Next::Held(pending) => pending
+                    .into_iter()
+                    .for_each(|item| report_late(conductor, item)),
                 Next::Idle { .. } => return false,
             }
         }
@@ -265,10 +267,10 @@ impl<N: Node> MemoryHost<N> {
 }
 
 /// Makes the conductor stop waiting for a store output, a write or a disk load.
-pub fn report_late(conductor: &mut Conductor, owed: Owed) {
-    match owed {
-        Owed::Answer { store } => conductor.store_late(store),
-        Owed::Disk { store, cycle } => conductor.disk_late(store, cycle),
-        Owed::Load { store } => conductor.load_late(store),
+pub fn report_late(conductor: &mut Conductor, pending: PendingIo) {
+    match pending {
+        PendingIo::Output { store } => conductor.store_late(store),
+        PendingIo::Disk { store, cycle } => conductor.disk_late(store, cycle),
+        PendingIo::Load { store } => conductor.load_late(store),
     }
 }

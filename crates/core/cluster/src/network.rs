@@ -11,10 +11,10 @@ mod link;
 
 use serde::Serialize;
 use types::{
-    event::MadeBy,
-    frame::{Held, Holder, LossReason, MessageDetail, MessageFrame},
+    event::OutputId,
+    frame::{Held, HoldReason, LossReason, MessageDetail, MessageFrame},
     id::StoreId,
-    link::{LatencyShape, LinkPlan, OwnLink},
+    link::{LatencyShape, LinkOverride, LinkPlan},
     raft::{AppendResult, MessageBody},
     settings::Settings,
     sorted::{SortedMap, SortedSet},
@@ -26,7 +26,7 @@ use crate::{
     queue::{Flight, MessageKey, after_ms},
     rng::Rng,
 };
-use link::{Link, WAITING_MAX, draw_delay, draw_latency};
+use link::{Link, MAX_WAITING, draw_delay, draw_latency};
 pub(crate) use link::{is_chunk_response, is_short};
 
 /// A directed link: sender and receiver.
@@ -78,7 +78,7 @@ struct LinkOutcome {
     /// The latency of the duplicate, if there is one.
     second_ms: Option<u64>,
     /// Whether later messages can overtake it.
-    held_back: bool,
+    is_reordered: bool,
 }
 
 impl LinkOutcome {
@@ -86,14 +86,14 @@ impl LinkOutcome {
     /// values drawn for later messages.
     fn draw(plan: &LinkPlan, rng: &mut Rng) -> Self {
         let lost = rng.chance(plan.loss_permille);
-        let doubled = rng.chance(plan.duplicate_permille);
-        let (first_ms, held_back) = draw_delay(plan, rng);
+        let is_duplicated = rng.chance(plan.duplicate_permille);
+        let (first_ms, is_reordered) = draw_delay(plan, rng);
         let (second_ms, _) = draw_delay(plan, rng);
         Self {
             lost,
             first_ms,
-            second_ms: doubled.then_some(second_ms),
-            held_back,
+            second_ms: is_duplicated.then_some(second_ms),
+            is_reordered,
         }
     }
 
@@ -106,15 +106,15 @@ impl LinkOutcome {
 /// The result of sending a message.
 pub(crate) enum Sent {
     /// The message is in flight, possibly with a duplicate.
-    Flying(Box<Flight>, Option<Box<Flight>>),
+    InFlight(Box<Flight>, Option<Box<Flight>>),
     /// The message is held by a clogged link.
     Waiting,
     Lost(Box<MessageFrame>, LossReason),
 }
 
 impl Network {
-    pub(crate) fn new(cut: Vec<Vec<StoreId>>, blocked: &[LinkId], links: &[OwnLink]) -> Self {
-        let plan = |link: &OwnLink| ((link.from, link.to), link.plan);
+    pub(crate) fn new(cut: Vec<Vec<StoreId>>, blocked: &[LinkId], links: &[LinkOverride]) -> Self {
+        let plan = |link: &LinkOverride| ((link.from, link.to), link.plan);
         Self {
             cut,
             blocked: blocked.iter().copied().collect(),
@@ -128,7 +128,7 @@ impl Network {
         &self.cut
     }
 
-    pub(crate) fn cut(&mut self, groups: Vec<Vec<StoreId>>) {
+    pub(crate) fn partition(&mut self, groups: Vec<Vec<StoreId>>) {
         self.cut = groups;
     }
 
@@ -136,30 +136,30 @@ impl Network {
         self.blocked.iter().copied().collect()
     }
 
-    pub(crate) fn block(&mut self, ways: Vec<LinkId>) {
-        self.blocked = ways.into_iter().collect();
+    pub(crate) fn block(&mut self, link_ids: Vec<LinkId>) {
+        self.blocked = link_ids.into_iter().collect();
     }
 
     /// The links with their own settings, in ascending order.
-    pub(crate) fn link_overrides(&self) -> Vec<OwnLink> {
-        let saved = |(&(from, to), &plan): (&LinkId, &LinkPlan)| OwnLink { from, to, plan };
+    pub(crate) fn link_overrides(&self) -> Vec<LinkOverride> {
+        let saved = |(&(from, to), &plan): (&LinkId, &LinkPlan)| LinkOverride { from, to, plan };
         self.plans.iter().map(saved).collect()
     }
 
     /// Overrides a link's settings, or restores the cluster defaults if `plan` is `None`. If the
-    /// link is now clogged, pass its in-flight messages to [`Network::keep`]. Otherwise, schedule
-    /// the messages that [`Network::release_unclogged`] returns.
-    pub(crate) fn set_plan(&mut self, way: LinkId, plan: Option<LinkPlan>) {
+    /// link is now clogged, pass its in-flight messages to [`Network::hold_on_link`]. Otherwise,
+    /// schedule the messages that [`Network::release_unclogged`] returns.
+    pub(crate) fn set_plan(&mut self, link_id: LinkId, plan: Option<LinkPlan>) {
         match plan {
-            Some(plan) => self.plans.insert(way, plan),
-            None => self.plans.remove(&way),
+            Some(plan) => self.plans.insert(link_id, plan),
+            None => self.plans.remove(&link_id),
         };
     }
 
     /// The effective settings of a link.
-    fn plan(&self, way: LinkId, settings: &Settings) -> LinkPlan {
-        let own = self.plans.get(&way).copied();
-        own.unwrap_or_else(|| LinkPlan::of(settings))
+    fn plan(&self, link_id: LinkId, settings: &Settings) -> LinkPlan {
+        let own = self.plans.get(&link_id).copied();
+        own.unwrap_or_else(|| LinkPlan::from_settings(settings))
     }
 
     pub(crate) fn is_clogged(&self, from: StoreId, to: StoreId) -> bool {
@@ -184,13 +184,13 @@ impl Network {
         for store in self.cut.iter_mut().flatten() {
             *store = renamed(*store);
         }
-        let way = |(from, to)| (renamed(from), renamed(to));
+        let link_id = |(from, to)| (renamed(from), renamed(to));
         let blocked = std::mem::take(&mut self.blocked);
-        self.blocked = blocked.into_iter().map(way).collect();
+        self.blocked = blocked.into_iter().map(link_id).collect();
         let plans = std::mem::take(&mut self.plans);
         self.plans = plans
             .into_iter()
-            .map(|(old, plan)| (way(old), plan))
+            .map(|(old, plan)| (link_id(old), plan))
             .collect();
     }
 
@@ -211,9 +211,9 @@ impl Network {
         if self.cut.len() < 2 {
             self.cut.clear();
         }
-        let stays = |(from, to): &LinkId| *from != store && *to != store;
-        self.blocked.retain(stays);
-        self.plans.retain(|way, _| stays(way));
+        let is_unrelated = |(from, to): &LinkId| *from != store && *to != store;
+        self.blocked.retain(is_unrelated);
+        self.plans.retain(|link_id, _| is_unrelated(link_id));
     }
 
     /// Whether `a` and `b` are in different groups of the partition.
@@ -236,80 +236,85 @@ impl Network {
     pub(crate) fn send(
         &mut self,
         message: StoreMessage,
-        id: MadeBy,
+        id: OutputId,
         now: VirtualTime,
         settings: &Settings,
         rng: &mut Rng,
     ) -> Sent {
-        let way = (message.from.store, message.to.store);
-        let plan = self.plan(way, settings);
-        let is_cut = self.is_cut(way.0, way.1);
-        let draw_elsewhere = || LinkOutcome::draw(&LinkPlan::of(settings), &mut rng.clone());
-        let elsewhere = self.plans.contains_key(&way).then(draw_elsewhere);
-        let fate = LinkOutcome::draw(&plan, rng);
-        let is_other = elsewhere.is_some_and(|elsewhere| !fate.is_equivalent(&elsewhere));
-        self.counts.own_plan += u64::from(is_other && !is_cut);
+        let link_id = (message.from.store, message.to.store);
+        let plan = self.plan(link_id, settings);
+        let is_cut = self.is_cut(link_id.0, link_id.1);
+        let draw_default =
+            || LinkOutcome::draw(&LinkPlan::from_settings(settings), &mut rng.clone());
+        let default_outcome = self.plans.contains_key(&link_id).then(draw_default);
+        let outcome = LinkOutcome::draw(&plan, rng);
+        let differs =
+            default_outcome.is_some_and(|default_outcome| !outcome.is_equivalent(&default_outcome));
+        self.counts.own_plan += u64::from(differs && !is_cut);
         let LinkOutcome {
             lost,
             first_ms,
             second_ms,
-            held_back,
-        } = fate;
-        let mut frame = frame_of(&message, id, now, after_ms(now, first_ms));
+            is_reordered,
+        } = outcome;
+        let mut frame = message_frame(&message, id, now, after_ms(now, first_ms));
         let loss = if is_cut {
             Some(LossReason::Cut)
         } else {
-            lost.then_some(LossReason::Chance)
+            lost.then_some(LossReason::Random)
         };
         if let Some(reason) = loss {
             return Sent::Lost(Box::new(frame), reason);
         }
-        let link = self.links.entry(way).or_default();
-        let lane = link.lane_of(frame.kind, now);
-        let left = link.send_at(&message, (&plan, settings), now);
-        let left = left.filter(|_| !plan.clogged || link.waiting.len() < WAITING_MAX);
-        let Some(left) = left else {
+        let link = self.links.entry(link_id).or_default();
+        let lane = link.select_lane(frame.kind, now);
+        let sent_at = link.send_at(&message, (&plan, settings), now);
+        let sent_at = sent_at.filter(|_| !plan.clogged || link.waiting.len() < MAX_WAITING);
+        let Some(sent_at) = sent_at else {
             return Sent::Lost(Box::new(frame), LossReason::Full);
         };
-        frame.due = after_ms(left, first_ms);
-        if !held_back {
+        frame.due = after_ms(sent_at, first_ms);
+        if !is_reordered {
             frame.due = link.due_in_order(lane, frame.kind, frame.due);
         }
         let copy = second_ms.map(|second_ms| {
             let frame = MessageFrame {
-                due: after_ms(left, second_ms),
+                due: after_ms(sent_at, second_ms),
                 duplicate: true,
                 ..frame.clone()
             };
             let message = message.clone();
             Box::new(Flight { frame, message })
         });
-        self.counts.queued += u64::from(left > now);
+        self.counts.queued += u64::from(sent_at > now);
         self.counts.long_tail += u64::from(plan.latency_shape == LatencyShape::LongTail);
         let first = Box::new(Flight { frame, message });
         if plan.clogged {
             for flight in std::iter::once(first).chain(copy) {
-                self.keep(*flight, now);
+                self.hold_on_link(*flight, now);
             }
             return Sent::Waiting;
         }
-        Sent::Flying(first, copy)
+        Sent::InFlight(first, copy)
     }
 
-    pub(crate) fn lost(&mut self, reason: LossReason) {
+    pub(crate) fn count_loss(&mut self, reason: LossReason) {
         match reason {
-            LossReason::Chance => self.counts.lost_chance += 1,
+            LossReason::Random => self.counts.lost_chance += 1,
             LossReason::Full => self.counts.lost_full += 1,
-            LossReason::Hand => self.counts.lost_hand += 1,
+            LossReason::User => self.counts.lost_hand += 1,
             LossReason::Cut | LossReason::Down => {}
         }
     }
 
     /// Holds a message on its clogged link.
-    pub(crate) fn keep(&mut self, flight: Flight, now: VirtualTime) {
+    pub(crate) fn hold_on_link(&mut self, flight: Flight, now: VirtualTime) {
         self.counts.clogged += u64::from(flight.frame.held.is_none());
-        let way = (flight.frame.from, flight.frame.to);
-        self.links.entry(way).or_default().keep(flight, now);
+        let link_id = (flight.frame.from, flight.frame.to);
+        self.links
+            .entry(link_id)
+            .or_default()
+            .hold_on_link(flight, now);
     }
 
     /// Removes and returns the messages held on links that are no longer clogged, with updated
@@ -323,70 +328,71 @@ impl Network {
             .links
             .iter()
             .filter(|(_, link)| !link.waiting.is_empty());
-        let ways: Vec<LinkId> = waiting.map(|(way, _)| *way).collect();
-        let mut freed = Vec::new();
-        for way in ways {
-            if self.is_clogged(way.0, way.1) {
+        let link_ids: Vec<LinkId> = waiting.map(|(link_id, _)| *link_id).collect();
+        let mut released = Vec::new();
+        for link_id in link_ids {
+            if self.is_clogged(link_id.0, link_id.1) {
                 continue;
             }
-            let plan = self.plan(way, settings);
-            if let Some(link) = self.links.get_mut(&way) {
-                freed.append(&mut link.release_all(&plan, now));
+            let plan = self.plan(link_id, settings);
+            if let Some(link) = self.links.get_mut(&link_id) {
+                released.append(&mut link.release_all(&plan, now));
             }
         }
-        freed
+        released
     }
 
     /// The links whose bandwidth has increased since their queued messages were scheduled. The
     /// caller passes those messages to [`Network::reschedule`].
     pub(crate) fn faster_links(&self, now: VirtualTime, settings: &Settings) -> Vec<LinkId> {
-        let is_faster = |(way, link): &(&LinkId, &Link)| {
-            !self.is_clogged(way.0, way.1) && link.is_faster(&self.plan(**way, settings), now)
+        let is_faster = |(link_id, link): &(&LinkId, &Link)| {
+            !self.is_clogged(link_id.0, link_id.1)
+                && link.is_faster(&self.plan(**link_id, settings), now)
         };
-        let quicker = self.links.iter().filter(is_faster);
-        quicker.map(|(way, _)| *way).collect()
+        let faster = self.links.iter().filter(is_faster);
+        faster.map(|(link_id, _)| *link_id).collect()
     }
 
     /// Moves up arrival times after a link's bandwidth increases. `flights` must contain all of the
     /// link's messages, in order.
     pub(crate) fn reschedule(
         &mut self,
-        way: LinkId,
+        link_id: LinkId,
         flights: &mut [Flight],
         now: VirtualTime,
         settings: &Settings,
     ) {
-        let plan = self.plan(way, settings);
-        if let Some(link) = self.links.get_mut(&way) {
+        let plan = self.plan(link_id, settings);
+        if let Some(link) = self.links.get_mut(&link_id) {
             link.reschedule(flights, &plan, now);
         }
     }
 
     /// Finds a message held by the user or by a clogged link.
-    pub(crate) fn find(&self, name: MessageKey) -> Option<&Flight> {
+    pub(crate) fn find(&self, key: MessageKey) -> Option<&Flight> {
         let mut waiting = self.links.values().flat_map(|link| &link.waiting);
-        let kept = || waiting.find(|flight| flight.name() == name);
-        self.held.get(&name).or_else(kept)
+        let find_waiting = || waiting.find(|flight| flight.message_key() == key);
+        self.held.get(&key).or_else(find_waiting)
     }
 
     /// Removes and returns a message held by the user or by a clogged link.
-    pub(crate) fn take(&mut self, name: MessageKey) -> Option<Flight> {
-        if let Some(flight) = self.held.remove(&name) {
+    pub(crate) fn take(&mut self, key: MessageKey) -> Option<Flight> {
+        if let Some(flight) = self.held.remove(&key) {
             return Some(flight);
         }
         self.links.values_mut().find_map(|link| {
             let mut waiting = link.waiting.iter();
-            let place = waiting.position(|flight| flight.name() == name)?;
-            Some(link.waiting.remove(place))
+            let position = waiting.position(|flight| flight.message_key() == key)?;
+            Some(link.waiting.remove(position))
         })
     }
 
     /// Holds a message until the user releases it.
     pub(crate) fn hold(&mut self, mut flight: Flight, now: VirtualTime) {
         let since = flight.frame.held.map_or(now, |held| held.since);
-        let by = Holder::Hand;
+        let by = HoldReason::User;
         flight.frame.held = Some(Held { since, by });
-        self.held.insert(flight.name(), flight);
+        self.held.insert(flight.message_key(), flight);
     }
 
     /// The messages held by the user or by clogged links.
@@ -402,9 +408,9 @@ pub(crate) fn draw_client_latency(settings: &Settings, rng: &mut Rng) -> u64 {
     draw_latency(min, max, settings.latency_shape, rng)
 }
 
-fn frame_of(
+fn message_frame(
     message: &StoreMessage,
-    id: MadeBy,
+    id: OutputId,
     sent: VirtualTime,
     due: VirtualTime,
 ) -> MessageFrame {
@@ -415,7 +421,7 @@ fn frame_of(
         region: message.region,
         kind: message.body.kind(),
         term: message.body.term(),
-        detail: detail_of(&message.body),
+        detail: message_detail(&message.body),
         sent,
         due,
         duplicate: false,
@@ -423,7 +429,7 @@ fn frame_of(
     }
 }
 
-fn detail_of(body: &PeerMessage) -> MessageDetail {
+fn message_detail(body: &PeerMessage) -> MessageDetail {
     if let PeerMessage::Transfer { message, .. } = body {
         return match message {
             TransferMessage::Want { nth, .. }

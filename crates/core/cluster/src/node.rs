@@ -47,11 +47,11 @@ pub trait Node: Clone + Serialize {
     /// Lets clones of this node share more memory. The node's state stays the same.
     fn shrink_copies(&mut self) {}
 
-    /// Calls `judge` for each leader on this node, with its followers' progress (invariant R15).
+    /// Calls `check` for each leader on this node, with its followers' progress (invariant R15).
     fn probe_progress(&self, _judge: &mut dyn FnMut(ProgressReport<'_>)) {}
 
     /// Whether nodes with this setup support the injected bug `name`.
-    fn knows_rules(_setup: &Self::Setup, _name: &str) -> bool {
+    fn supports_bug(_setup: &Self::Setup, _name: &str) -> bool {
         false
     }
 }
@@ -138,16 +138,16 @@ impl Node for Server {
         }
     }
 
-    fn probe_progress(&self, judge: &mut dyn FnMut(ProgressReport<'_>)) {
+    fn probe_progress(&self, check: &mut dyn FnMut(ProgressReport<'_>)) {
         // Stores run with the default limits.
         let limits = Limits::default();
         for (region, raft) in self.store().into_iter().flat_map(Store::groups) {
-            progress_probe::with_progress(region.id, raft, &limits, &mut *judge);
+            progress_probe::with_progress(region.id, raft, &limits, &mut *check);
         }
     }
 
-    fn knows_rules(rule_registries: &Self::Setup, name: &str) -> bool {
-        rule_registries.stores.knows(name) || rule_registries.scheduler.knows(name)
+    fn supports_bug(rule_registries: &Self::Setup, name: &str) -> bool {
+        rule_registries.stores.contains(name) || rule_registries.scheduler.contains(name)
     }
 }
 
@@ -156,7 +156,7 @@ pub fn check_rules<N: Node>(setup: &N::Setup, action: &Action) -> Result<(), Mis
     match action {
         Action::Rule {
             name: Some(name), ..
-        } if !N::knows_rules(setup, name) => Err(Misuse::NoSuchRules { name: name.clone() }),
+        } if !N::supports_bug(setup, name) => Err(Misuse::NoSuchRules { name: name.clone() }),
         _ => Ok(()),
     }
 }
@@ -185,7 +185,7 @@ pub fn call_node<N: Node>(
             }
         }
         StoreRequest::Handle(envelope) => {
-            let node = node.as_mut().expect("a node boots before it handles");
+            let node = node.as_mut().expect("node has not booted");
             node.handle(envelope, output);
         }
     }
@@ -244,7 +244,7 @@ impl<N: Node> Machine<N> {
     }
 
     /// The number of writes that are not on disk yet.
-    pub(crate) const fn writing(&self) -> usize {
+    pub(crate) const fn pending_writes(&self) -> usize {
         self.writing.len()
     }
 
@@ -301,14 +301,14 @@ impl<N: Node> Machine<N> {
         cycle: Cycle,
         mut done: impl FnMut(&DiskWrite),
     ) -> Result<(), NoSuchWrite> {
-        let there = self
+        let count = self
             .writing
             .iter()
             .take_while(|write| write.cycle <= cycle)
             .count();
-        for write in self.writing.drain(..there) {
+        for write in self.writing.drain(..count) {
             done(&write);
-            self.disk.take(Arc::unwrap_or_clone(write));
+            self.disk.apply_owned(Arc::unwrap_or_clone(write));
         }
         let last = self.disk.cycle();
         if last < cycle {
@@ -321,7 +321,7 @@ impl<N: Node> Machine<N> {
     pub(crate) fn flush_all(&mut self, mut done: impl FnMut(&DiskWrite)) {
         for write in self.writing.drain(..) {
             done(&write);
-            self.disk.take(Arc::unwrap_or_clone(write));
+            self.disk.apply_owned(Arc::unwrap_or_clone(write));
         }
     }
 

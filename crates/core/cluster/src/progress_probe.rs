@@ -1,22 +1,22 @@
 //! Reads a leader's progress for each follower (`matchIndex`, `nextIndex`), to check invariant R15.
 
-use invariants::{ProgressLimits, ProgressReport, ProgressSeen};
+use invariants::{FollowerProgress, ProgressLimits, ProgressReport};
 use raft::{Instrumented, Limits, RawNode, progress::Progress};
 use types::{id::RegionId, raft::Role};
 
-/// Calls `judge` with the leader's replication progress for each follower. Returns `None` if the
+/// Calls `check` with the leader's replication progress for each follower. Returns `None` if the
 /// peer is not the leader.
 pub fn with_progress<T>(
     region: RegionId,
     raft: &RawNode<Instrumented>,
     limits: &Limits,
-    judge: impl FnOnce(ProgressReport<'_>) -> T,
+    check: impl FnOnce(ProgressReport<'_>) -> T,
 ) -> Option<T> {
     if raft.role() != Role::Leader {
         return None;
     }
-    let seen: Vec<ProgressSeen> = raft.progress().map(follower).collect();
-    Some(judge(ProgressReport {
+    let seen: Vec<FollowerProgress> = raft.progress().map(to_follower_progress).collect();
+    Some(check(ProgressReport {
         region,
         leader: raft.id(),
         term: raft.term(),
@@ -29,8 +29,8 @@ pub fn with_progress<T>(
     }))
 }
 
-fn follower(follower: &Progress) -> ProgressSeen {
-    ProgressSeen {
+fn to_follower_progress(follower: &Progress) -> FollowerProgress {
+    FollowerProgress {
         peer: follower.id(),
         matched: follower.matched(),
         next: follower.next(),

@@ -8,8 +8,9 @@ use types::{
     action::CrashMoment,
     event::EventId,
     frame::{
-        ARRIVED_SHOWN, ENTRIES_SHOWN, FACTS_SHOWN, FactFrame, LOST_SHOWN_US, Life, LoggedOperation,
-        LossReason, LostMessage, Members, MessageFrame, OPERATIONS_SHOWN, RegionFrame, StoreFrame,
+        FactFrame, LOST_RETENTION_US, LoggedOperation, LossReason, LostMessage, MAX_FRAME_ARRIVALS,
+        MAX_FRAME_ENTRIES, MAX_FRAME_FACTS, MAX_FRAME_OPERATIONS, Members, MessageFrame,
+        ProcessStatus, RegionFrame, StoreFrame,
     },
     id::{Cycle, Incarnation, PeerId, RegionId, StoreId},
     joint::JointVoters,
@@ -24,9 +25,9 @@ use types::{
 };
 
 /// A second of virtual time, in microseconds.
-const SECOND_US: u64 = 1_000_000;
+const US_PER_SECOND: u64 = 1_000_000;
 /// The maximum number of lost messages retained.
-const LOST_SHOWN: usize = 1_024;
+const MAX_LOST_MESSAGES: usize = 1_024;
 /// The minimum number of a store's newest entries to retain. This is more than the UI shows,
 /// because a new leader may overwrite some. The list grows to twice this length before it is
 /// trimmed, to amortize the cost of shifting it.
@@ -37,7 +38,7 @@ const ENTRIES_RETAINED: usize = 1_024;
 pub(crate) struct Projection {
     /// The region that the user has chosen.
     shown: RegionId,
-    regions: SortedMap<RegionId, View>,
+    regions: SortedMap<RegionId, RegionView>,
     store_of: SortedMap<PeerId, StoreId>,
     /// When the writes of the last second became durable.
     durable_at: SortedMap<StoreId, VecDeque<VirtualTime>>,
@@ -56,7 +57,7 @@ pub(crate) struct Projection {
 }
 
 #[derive(Debug, Clone)]
-struct View {
+struct RegionView {
     /// The region at the newest epoch that any store has reported.
     region: Region,
     peers: SortedMap<StoreId, PeerProjection>,
@@ -71,7 +72,7 @@ struct View {
     loaded_by: Option<StoreId>,
 }
 
-impl View {
+impl RegionView {
     const fn new(region: Region, peers: SortedMap<StoreId, PeerProjection>) -> Self {
         Self {
             region,
@@ -92,9 +93,9 @@ struct PeerProjection {
     members: Option<ConfState>,
 }
 
-impl View {
+impl RegionView {
     /// Updates the region unless `region` is older or has no peers. Returns whether it was updated.
-    fn learn(&mut self, region: &Region) -> bool {
+    fn update_region(&mut self, region: &Region) -> bool {
         let (old, new) = (self.region.epoch, region.epoch);
         let is_behind = new.version < old.version || new.conf_ver < old.conf_ver;
         let is_newest = !is_behind && !region.peers.is_empty();
@@ -106,7 +107,7 @@ impl View {
 
     /// Updates `joint` and `learners` from a fact. `is_newest` is true if the fact contains the
     /// newest version of the region.
-    fn learn_members(&mut self, store: StoreId, body: &FactBody, is_newest: bool) {
+    fn update_members(&mut self, store: StoreId, body: &FactBody, is_newest: bool) {
         let members = match body {
             FactBody::RegionChanged { members, .. } if is_newest => &**members,
             FactBody::Started { .. } if is_newest => {
@@ -120,12 +121,12 @@ impl View {
             }
             _ => return,
         };
-        self.joint = JointVoters::of(members, &self.region);
+        self.joint = JointVoters::new(members, &self.region);
         self.learners.clone_from(&members.learners);
     }
 
     fn leader(&self) -> Option<&StoreFrame> {
-        let frames = self.peers.values().map(|known| &known.frame);
+        let frames = self.peers.values().map(|entry| &entry.frame);
         let leaders = frames.filter(|frame| frame.role == Role::Leader);
         leaders.max_by_key(|frame| frame.term)
     }
@@ -135,10 +136,10 @@ impl Projection {
     /// Creates the view of a cluster whose stores have not started yet.
     pub(crate) fn new(region: &Region) -> Self {
         let peers = region.peers.iter();
-        let known = peers
+        let entry = peers
             .clone()
             .map(|peer| (peer.store, PeerProjection::new(peer.store)));
-        let view = View::new(region.clone(), known.collect());
+        let view = RegionView::new(region.clone(), entry.collect());
         Self {
             shown: region.id,
             regions: SortedMap::from([(region.id, view)]),
@@ -162,14 +163,14 @@ impl Projection {
     }
 
     /// The selected region, or the region with the lowest start key if it does not exist.
-    fn shown(&self) -> Option<&View> {
+    fn shown_view(&self) -> Option<&RegionView> {
         let chosen = self.regions.get(&self.shown);
         chosen.or_else(|| self.regions.values().min_by_key(|view| &view.region.start))
     }
 
     /// The shown region.
     pub(crate) fn region(&self) -> Option<&Region> {
-        self.shown().map(|view| &view.region)
+        self.shown_view().map(|view| &view.region)
     }
 
     /// The newest version of a region that any store has reported.
@@ -179,7 +180,7 @@ impl Projection {
 
     /// All regions, in the order of their keys.
     pub(crate) fn region_frames(&self) -> Vec<RegionFrame> {
-        let frame = |view: &View| {
+        let frame = |view: &RegionView| {
             let leader = view.leader();
             RegionFrame {
                 region: view.region.clone(),
@@ -195,31 +196,37 @@ impl Projection {
         frames
     }
 
-    pub(crate) fn fact(&mut self, store: StoreId, clock: &StoreClock, at: VirtualTime, fact: Fact) {
-        let before = self.reached(fact.region);
-        let shape = match &fact.body {
+    pub(crate) fn on_fact(
+        &mut self,
+        store: StoreId,
+        clock: &StoreClock,
+        at: VirtualTime,
+        fact: Fact,
+    ) {
+        let before = self.max_term_and_commit(fact.region);
+        let reported = match &fact.body {
             FactBody::Started { region, .. } | FactBody::RegionChanged { region, .. } => {
                 Some(region)
             }
             _ => None,
         };
-        let is_newest = shape.is_some_and(|region| {
+        let is_newest = reported.is_some_and(|region| {
             let peers = region.peers.iter();
             self.store_of
                 .extend(peers.map(|peer| (peer.id, peer.store)));
-            self.view(region).learn(region)
+            self.view(region).update_region(region)
         });
         if let FactBody::RulesChanged { name } = &fact.body {
             self.rules.insert(store, name.clone());
         }
         if let Some(view) = self.regions.get_mut(&fact.region) {
-            view.learn_members(store, &fact.body, is_newest);
+            view.update_members(store, &fact.body, is_newest);
             if let FactBody::PeerRemoved { .. } = fact.body {
                 view.peers.remove(&store);
             } else {
-                let known = view.peers.entry(store);
-                let known = known.or_insert_with(|| PeerProjection::new(store));
-                known.fold(&fact.body, clock, &self.store_of);
+                let entry = view.peers.entry(store);
+                let entry = entry.or_insert_with(|| PeerProjection::new(store));
+                entry.apply_fact(&fact.body, clock, &self.store_of);
             }
         }
         self.make_room_for_fact();
@@ -233,7 +240,7 @@ impl Projection {
     }
 
     /// Records a planned crash that occurred during the event `cause`.
-    pub(crate) fn crashed(
+    pub(crate) fn on_planned_crash(
         &mut self,
         store: StoreId,
         moment: CrashMoment,
@@ -253,11 +260,11 @@ impl Projection {
     /// Evicts the oldest fact if the list is full. Rare facts are retained, up to half of the list,
     /// so that appends and commits under load do not push out election facts.
     fn make_room_for_fact(&mut self) {
-        while self.facts.len() + self.rare_facts.len() == FACTS_SHOWN {
+        while self.facts.len() + self.rare_facts.len() == MAX_FRAME_FACTS {
             let oldest = self.facts.pop_front();
             if let Some(rare) = oldest.filter(|oldest| is_rare(&oldest.fact.body)) {
                 self.rare_facts.push_back(rare);
-                if self.rare_facts.len() <= FACTS_SHOWN / 2 {
+                if self.rare_facts.len() <= MAX_FRAME_FACTS / 2 {
                     continue;
                 }
                 self.rare_facts.pop_front();
@@ -267,11 +274,11 @@ impl Projection {
     }
 
     /// The highest term and commit index in a region, for [`Occurrence::Fact`].
-    fn reached(&self, region: RegionId) -> (Term, LogIndex) {
+    fn max_term_and_commit(&self, region: RegionId) -> (Term, LogIndex) {
         let Some((until, view)) = self.until.zip(self.regions.get(&region)) else {
             return Default::default();
         };
-        let peers = view.peers.values().map(|known| &known.frame);
+        let peers = view.peers.values().map(|entry| &entry.frame);
         let peers = peers.filter(|peer| until.store.is_none_or(|store| peer.id == store));
         peers.fold(Default::default(), |(term, index), peer| {
             (peer.term.max(term), peer.commit.max(index))
@@ -279,8 +286,8 @@ impl Projection {
     }
 
     /// Checks an event that no fact reports against the stop condition.
-    pub(crate) fn occurred(&mut self, what: Until) {
-        let occurrence = Occurrence::Other(what);
+    pub(crate) fn check_stop_event(&mut self, event: Until) {
+        let occurrence = Occurrence::Other(event);
         self.is_reached |= self.until.is_some_and(|until| until.is_met(&occurrence));
     }
 
@@ -294,14 +301,14 @@ impl Projection {
         }
     }
 
-    fn view(&mut self, region: &Region) -> &mut View {
+    fn view(&mut self, region: &Region) -> &mut RegionView {
         let view = self.regions.entry(region.id);
-        view.or_insert_with(|| View::new(region.clone(), SortedMap::new()))
+        view.or_insert_with(|| RegionView::new(region.clone(), SortedMap::new()))
     }
 
     /// Records that a leader appended one of the UI client's operations to its log.
-    pub(crate) fn logged(&mut self, logged: LoggedOperation) {
-        if self.logged.len() == OPERATIONS_SHOWN {
+    pub(crate) fn on_logged(&mut self, logged: LoggedOperation) {
+        if self.logged.len() == MAX_FRAME_OPERATIONS {
             self.logged.pop_front();
         }
         self.logged.push_back(logged);
@@ -313,27 +320,27 @@ impl Projection {
     }
 
     /// Records that a write on `store` became durable.
-    pub(crate) fn durable(&mut self, store: StoreId, at: VirtualTime) {
+    pub(crate) fn on_durable(&mut self, store: StoreId, at: VirtualTime) {
         let instants = self.durable_at.entry(store).or_default();
         instants.push_back(at);
-        drop_old(instants, at);
+        drop_expired(instants, at);
     }
 
-    pub(crate) fn arrived(&mut self, message: MessageFrame, at: VirtualTime) {
+    pub(crate) fn on_arrived(&mut self, message: MessageFrame, at: VirtualTime) {
         let view = self.regions.get_mut(&message.region);
-        if let Some(known) = view.and_then(|view| view.peers.get_mut(&message.to))
-            && known.frame.role == Role::Leader
+        if let Some(entry) = view.and_then(|view| view.peers.get_mut(&message.to))
+            && entry.frame.role == Role::Leader
         {
-            let received_at = &mut known.frame.received_at;
+            let received_at = &mut entry.frame.received_at;
             received_at.retain(|(from, _)| *from != message.from);
             received_at.push((message.from, at));
         }
-        self.occurred(Until {
+        self.check_stop_event(Until {
             event: UntilEvent::Received(message.kind),
             store: Some(message.to),
             region: Some(message.region),
         });
-        if self.arrived.len() == ARRIVED_SHOWN {
+        if self.arrived.len() == MAX_FRAME_ARRIVALS {
             self.arrived.pop_front();
         }
         self.arrived.push_back(message);
@@ -344,8 +351,8 @@ impl Projection {
         self.arrived.drain(..).collect()
     }
 
-    pub(crate) fn lost(&mut self, message: MessageFrame, at: VirtualTime, reason: LossReason) {
-        if self.lost.len() == LOST_SHOWN {
+    pub(crate) fn on_lost(&mut self, message: MessageFrame, at: VirtualTime, reason: LossReason) {
+        if self.lost.len() == MAX_LOST_MESSAGES {
             self.lost.pop_front();
         }
         self.lost.push_back(LostMessage {
@@ -357,7 +364,7 @@ impl Projection {
 
     /// The messages lost shortly before `now`.
     pub(crate) fn recently_lost(&mut self, now: VirtualTime) -> Vec<LostMessage> {
-        let old = |lost: &LostMessage| now.since(lost.at) > LOST_SHOWN_US;
+        let old = |lost: &LostMessage| now.since(lost.at) > LOST_RETENTION_US;
         while self.lost.front().is_some_and(old) {
             self.lost.pop_front();
         }
@@ -367,7 +374,7 @@ impl Projection {
     /// Whether the buffer of facts or of arrived messages is half full, in which case the next
     /// frame should be taken soon to avoid dropping any.
     pub(crate) fn is_half_full(&self) -> bool {
-        self.facts.len() >= FACTS_SHOWN / 2 || self.arrived.len() >= ARRIVED_SHOWN / 2
+        self.facts.len() >= MAX_FRAME_FACTS / 2 || self.arrived.len() >= MAX_FRAME_ARRIVALS / 2
     }
 
     /// Whether a stop event is set.
@@ -395,19 +402,22 @@ impl Projection {
     /// Builds the frame for a store and its peer of the shown region. The caller fills in the
     /// process state, incarnation and in-flight write.
     pub(crate) fn store(&mut self, store: StoreId, now: VirtualTime) -> StoreFrame {
-        let known = self.shown().and_then(|view| view.peers.get(&store));
-        let mut frame = known.map_or_else(|| unknown_store(store), |known| shown(&known.frame));
-        frame.members = known.and_then(|known| known.members(&self.store_of));
+        let entry = self.shown_view().and_then(|view| view.peers.get(&store));
+        let mut frame = entry.map_or_else(
+            || empty_store_frame(store),
+            |entry| trimmed_frame(&entry.frame),
+        );
+        frame.members = entry.and_then(|entry| entry.members(&self.store_of));
         if let Some(instants) = self.durable_at.get_mut(&store) {
-            drop_old(instants, now);
+            drop_expired(instants, now);
             frame.writes_per_second = u32::try_from(instants.len()).unwrap_or(u32::MAX);
         }
         for view in self.regions.values() {
             // The first region has placeholders for stores that have not reported a peer.
-            let known = view.peers.get(&store);
-            if let Some(known) = known.filter(|known| known.frame.peer.is_some()) {
+            let entry = view.peers.get(&store);
+            if let Some(entry) = entry.filter(|entry| entry.frame.peer.is_some()) {
                 frame.regions += 1;
-                frame.roles.push((view.region.id, known.frame.role));
+                frame.roles.push((view.region.id, entry.frame.role));
             }
         }
         frame.rules_in_force = self.rules.get(&store).cloned().flatten();
@@ -415,7 +425,7 @@ impl Projection {
     }
 
     /// Handles a wiped disk. The store restarts as `replacement`, which may be the same ID.
-    pub(crate) fn wiped(&mut self, store: StoreId, replacement: StoreId) {
+    pub(crate) fn on_wipe(&mut self, store: StoreId, replacement: StoreId) {
         let rules = self.rules.get(&store).cloned();
         self.remove_store(store);
         if let Some(rules) = rules {
@@ -434,10 +444,10 @@ impl Projection {
 
     /// Clears the volatile state of a store whose process exited. Whether `open_write` survived is
     /// known only after the store restarts.
-    pub(crate) fn ended(&mut self, store: StoreId, open_write: Option<Cycle>) {
+    pub(crate) fn on_process_end(&mut self, store: StoreId, open_write: Option<Cycle>) {
         for view in self.regions.values_mut() {
-            if let Some(known) = view.peers.get_mut(&store) {
-                let frame = &mut known.frame;
+            if let Some(entry) = view.peers.get_mut(&store) {
+                let frame = &mut entry.frame;
                 frame.writing = open_write;
                 frame.timer = None;
                 frame.votes.clear();
@@ -449,8 +459,8 @@ impl Projection {
 }
 
 /// Copies the frame, keeping only the entries that the UI shows.
-fn shown(frame: &StoreFrame) -> StoreFrame {
-    let surplus = frame.entries.len().saturating_sub(ENTRIES_SHOWN);
+fn trimmed_frame(frame: &StoreFrame) -> StoreFrame {
+    let surplus = frame.entries.len().saturating_sub(MAX_FRAME_ENTRIES);
     StoreFrame {
         entries: frame.entries[surplus..].to_vec(),
         votes: frame.votes.clone(),
@@ -465,10 +475,10 @@ fn shown(frame: &StoreFrame) -> StoreFrame {
     }
 }
 
-fn drop_old(instants: &mut VecDeque<VirtualTime>, now: VirtualTime) {
+fn drop_expired(instants: &mut VecDeque<VirtualTime>, now: VirtualTime) {
     while instants
         .front()
-        .is_some_and(|at| now.since(*at) >= SECOND_US)
+        .is_some_and(|at| now.since(*at) >= US_PER_SECOND)
     {
         instants.pop_front();
     }
@@ -491,14 +501,14 @@ const fn is_rare(body: &FactBody) -> bool {
     )
 }
 
-const fn unknown_store(id: StoreId) -> StoreFrame {
-    const NOWHERE: LogPosition = LogPosition {
+const fn empty_store_frame(id: StoreId) -> StoreFrame {
+    const ZERO_POSITION: LogPosition = LogPosition {
         index: LogIndex::ZERO,
         term: Term::ZERO,
     };
     StoreFrame {
         id,
-        life: Life::Starting,
+        life: ProcessStatus::Starting,
         incarnation: Incarnation::ZERO,
         rules: None,
         rules_in_force: None,
@@ -510,8 +520,8 @@ const fn unknown_store(id: StoreId) -> StoreFrame {
         term: Term::ZERO,
         vote: None,
         leader: None,
-        truncated: NOWHERE,
-        last: NOWHERE,
+        truncated: ZERO_POSITION,
+        last: ZERO_POSITION,
         durable: LogIndex::ZERO,
         commit: LogIndex::ZERO,
         applied: LogIndex::ZERO,
@@ -524,7 +534,7 @@ const fn unknown_store(id: StoreId) -> StoreFrame {
         writing: None,
         writes_per_second: 0,
         disk_full: false,
-        clock_rate: ClockRate::TRUE,
+        clock_rate: ClockRate::NORMAL,
         crashes_at: None,
     }
 }
@@ -532,7 +542,7 @@ const fn unknown_store(id: StoreId) -> StoreFrame {
 impl PeerProjection {
     const fn new(store: StoreId) -> Self {
         Self {
-            frame: unknown_store(store),
+            frame: empty_store_frame(store),
             members: None,
         }
     }
@@ -554,7 +564,12 @@ impl PeerProjection {
         })
     }
 
-    fn fold(&mut self, body: &FactBody, clock: &StoreClock, store_of: &SortedMap<PeerId, StoreId>) {
+    fn apply_fact(
+        &mut self,
+        body: &FactBody,
+        clock: &StoreClock,
+        store_of: &SortedMap<PeerId, StoreId>,
+    ) {
         let frame = &mut self.frame;
         match body {
             FactBody::Started {
@@ -565,7 +580,7 @@ impl PeerProjection {
                 applied,
                 ..
             } => {
-                *frame = unknown_store(frame.id);
+                *frame = empty_store_frame(frame.id);
                 self.members = None;
                 frame.peer = Some(*peer);
                 frame.term = hard_state.term;
@@ -580,7 +595,7 @@ impl PeerProjection {
                 append(frame, entries);
                 frame.durable = frame.last.index;
             }
-            FactBody::Raft(fact) => self.fold_raft(fact, store_of),
+            FactBody::Raft(fact) => self.apply_raft_fact(fact, store_of),
             FactBody::Applied { to, .. } => frame.applied = *to,
             FactBody::Flushed { to } => frame.flushed = *to,
             FactBody::RegionChanged { members, .. } => self.members = Some((**members).clone()),
@@ -589,13 +604,16 @@ impl PeerProjection {
             | FactBody::RulesChanged { .. }
             | FactBody::Crashed(_) => {}
             FactBody::TimerReset { started, deadline } => {
-                frame.timer = Some((clock.shows(*started), clock.shows(*deadline)));
+                frame.timer = Some((
+                    clock.virtual_time_at(*started),
+                    clock.virtual_time_at(*deadline),
+                ));
             }
             FactBody::TimerStopped => frame.timer = None,
         }
     }
 
-    fn fold_raft(&mut self, fact: &RaftFact, store_of: &SortedMap<PeerId, StoreId>) {
+    fn apply_raft_fact(&mut self, fact: &RaftFact, store_of: &SortedMap<PeerId, StoreId>) {
         let frame = &mut self.frame;
         let store = |peer: &PeerId| store_of.get(peer).copied();
         match fact {
@@ -627,13 +645,13 @@ impl PeerProjection {
             RaftFact::VoteDecided { .. } => {}
             RaftFact::VoteCounted { voter, granted, .. } => {
                 if let Some(voter) = store(voter) {
-                    frame.votes.retain(|(known, _)| *known != voter);
+                    frame.votes.retain(|(entry, _)| *entry != voter);
                     frame.votes.push((voter, *granted));
                     sort::ascending(&mut frame.votes);
                 }
             }
             RaftFact::Appended { entries, .. } => append(frame, entries),
-            RaftFact::ConflictsDeleted { from } => cut_log(frame, *from),
+            RaftFact::ConflictsDeleted { from } => truncate_log(frame, *from),
             RaftFact::Durable { to } => frame.durable = *to,
             RaftFact::Committed { to, .. } => frame.commit = *to,
             RaftFact::Progressed {
@@ -643,17 +661,17 @@ impl PeerProjection {
                 ..
             } => {
                 if let Some(store) = store(peer) {
-                    frame.progress.retain(|(known, ..)| *known != store);
+                    frame.progress.retain(|(entry, ..)| *entry != store);
                     frame.progress.push((store, *matched, *next));
                     sort::ascending(&mut frame.progress);
                 }
             }
             RaftFact::SnapshotRestored { last, .. } => {
-                drop_until(frame, *last);
+                compact_log(frame, *last);
                 frame.entries.clear();
                 frame.last = *last;
             }
-            RaftFact::Compacted { to } => drop_until(frame, *to),
+            RaftFact::Compacted { to } => compact_log(frame, *to),
             RaftFact::ConfChanged { conf_state } => self.members = Some(conf_state.clone()),
             RaftFact::AppendRefused { .. }
             | RaftFact::SnapshotSent { .. }
@@ -666,7 +684,7 @@ impl PeerProjection {
 }
 
 /// Removes the entries up to `to`, after a compaction or a snapshot.
-fn drop_until(frame: &mut StoreFrame, to: LogPosition) {
+fn compact_log(frame: &mut StoreFrame, to: LogPosition) {
     frame.truncated = to;
     frame.entries.retain(|entry| entry.index > to.index);
 }
@@ -687,7 +705,7 @@ fn append(frame: &mut StoreFrame, entries: &[EntryBrief]) {
 
 /// Truncates the log at `from` after a conflict with the leader. If no retained entry is left, the
 /// last term is unknown, so the truncated entry's term is used as a lower bound.
-fn cut_log(frame: &mut StoreFrame, from: LogIndex) {
+fn truncate_log(frame: &mut StoreFrame, from: LogIndex) {
     frame.entries.retain(|entry| entry.index < from);
     frame.last = frame.entries.last().map_or(
         LogPosition {

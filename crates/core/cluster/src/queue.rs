@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use types::{
     action::OperationId,
     admin::AdminId,
-    event::MadeBy,
+    event::OutputId,
     frame::MessageFrame,
     id::{ClientId, Cycle, StoreId},
     io::Output,
@@ -16,13 +16,13 @@ use types::{
 };
 
 /// Rounds up to a whole millisecond. Aligning events this way lets many of them share a round.
-pub(crate) const fn whole_ms(at: VirtualTime) -> VirtualTime {
+pub(crate) const fn ceil_ms(at: VirtualTime) -> VirtualTime {
     VirtualTime::new(at.get().div_ceil(US_PER_MS) * US_PER_MS)
 }
 
 /// `ms` milliseconds after `now`, rounded up to a whole millisecond.
 pub(crate) const fn after_ms(now: VirtualTime, ms: u64) -> VirtualTime {
-    whole_ms(now.plus(ms * US_PER_MS))
+    ceil_ms(now.plus(ms * US_PER_MS))
 }
 
 /// The position of an event in the queue.
@@ -42,10 +42,10 @@ pub(crate) struct Flight {
 
 /// Identifies a message in flight. Both copies of a duplicated message share an ID, so the flag
 /// distinguishes them.
-pub(crate) type MessageKey = (MadeBy, bool);
+pub(crate) type MessageKey = (OutputId, bool);
 
 impl Flight {
-    pub(crate) const fn name(&self) -> MessageKey {
+    pub(crate) const fn message_key(&self) -> MessageKey {
         (self.frame.id, self.frame.duplicate)
     }
 }
@@ -64,7 +64,7 @@ pub(crate) enum Event {
     /// A write becomes durable.
     Durable { store: StoreId, cycle: Cycle },
     /// A late store's output arrives.
-    LateAnswer { store: StoreId, output: Box<Output> },
+    LateOutput { store: StoreId, output: Box<Output> },
     /// A client's request reaches a store.
     Request {
         store: StoreId,
@@ -85,7 +85,7 @@ pub(crate) enum Event {
         operation: OperationId,
     },
     /// A workload client starts its next operation.
-    Think { client: ClientId },
+    NextOperation { client: ClientId },
     /// An admin command reaches a store.
     Admin {
         id: AdminId,
@@ -123,15 +123,15 @@ pub(crate) enum Event {
 pub(crate) enum EventName {
     Boot(StoreId),
     Wake(StoreId),
-    Message(MadeBy, StoreId, StoreId, bool),
+    Message(OutputId, StoreId, StoreId, bool),
     Durable(StoreId, Cycle),
-    LateAnswer(StoreId),
+    LateOutput(StoreId),
     Request(StoreId, RequestId),
     Reply(StoreId, RequestId),
     Refused(StoreId, RequestId),
     Retry(ClientId, OperationId),
     Deadline(ClientId, OperationId),
-    Think(ClientId),
+    NextOperation(ClientId),
     Admin(StoreId),
     Resumed(StoreId),
     Rules(StoreId),
@@ -153,13 +153,13 @@ impl Event {
                 EventName::Message(frame.id, frame.from, frame.to, frame.duplicate)
             }
             Self::Durable { store, cycle } => EventName::Durable(*store, *cycle),
-            Self::LateAnswer { store, .. } => EventName::LateAnswer(*store),
+            Self::LateOutput { store, .. } => EventName::LateOutput(*store),
             Self::Request { store, request } => EventName::Request(*store, request.id),
             Self::Reply { from, reply } => EventName::Reply(*from, reply.id),
             Self::Refused { store, request } => EventName::Refused(*store, *request),
             Self::Retry { client, operation } => EventName::Retry(*client, *operation),
             Self::Deadline { client, operation } => EventName::Deadline(*client, *operation),
-            Self::Think { client } => EventName::Think(*client),
+            Self::NextOperation { client } => EventName::NextOperation(*client),
             Self::Admin { store, .. } => EventName::Admin(*store),
             Self::Resumed { store } => EventName::Resumed(*store),
             Self::Rules { store } => EventName::Rules(*store),
@@ -188,22 +188,22 @@ impl Queue {
     ///
     /// Panics if `due` is not a whole millisecond.
     pub(crate) fn push(&mut self, due: VirtualTime, event: Event) -> Key {
-        assert_eq!(due.get() % US_PER_MS, 0, "due between two milliseconds");
+        assert_eq!(due.get() % US_PER_MS, 0, "due time is not a whole ms");
         let order = self.next_order;
         self.next_order += 1;
         let key = Key { due, order };
         // New events usually belong near the back, so search from there.
         let mut after = self.events.iter().rev();
         let after = after.position(|(other, _)| other.due <= due);
-        let place = after.map_or(0, |after| self.events.len() - after);
-        self.events.insert(place, (key, event));
+        let index = after.map_or(0, |after| self.events.len() - after);
+        self.events.insert(index, (key, event));
         key
     }
 
     /// Removes an event if it is still queued.
     pub(crate) fn remove(&mut self, key: Key) -> Option<Event> {
-        let place = self.events.binary_search_by_key(&key, |(key, _)| *key);
-        self.events.remove(place.ok()?).map(|(_, event)| event)
+        let index = self.events.binary_search_by_key(&key, |(key, _)| *key);
+        self.events.remove(index.ok()?).map(|(_, event)| event)
     }
 
     /// Removes the next event, if it is not after `last`.
@@ -229,9 +229,11 @@ impl Queue {
     }
 
     /// A message in flight and its position.
-    pub(crate) fn find(&self, name: MessageKey) -> Option<(Key, &Flight)> {
+    pub(crate) fn find(&self, message_key: MessageKey) -> Option<(Key, &Flight)> {
         self.events.iter().find_map(|(key, event)| match event {
-            Event::Message(flight) if flight.name() == name => Some((*key, &**flight)),
+            Event::Message(flight) if flight.message_key() == message_key => {
+                Some((*key, &**flight))
+            }
             _ => None,
         })
     }
@@ -264,9 +266,9 @@ mod tests {
 
     #[test]
     fn due_times_round_up_to_milliseconds() {
-        assert_eq!(whole_ms(VirtualTime::new(0)).get(), 0);
-        assert_eq!(whole_ms(VirtualTime::new(1)).get(), 1_000);
-        assert_eq!(whole_ms(VirtualTime::new(2_000)).get(), 2_000);
+        assert_eq!(ceil_ms(VirtualTime::new(0)).get(), 0);
+        assert_eq!(ceil_ms(VirtualTime::new(1)).get(), 1_000);
+        assert_eq!(ceil_ms(VirtualTime::new(2_000)).get(), 2_000);
         assert_eq!(after_ms(VirtualTime::new(1_500), 1).get(), 3_000);
     }
 
@@ -280,7 +282,7 @@ mod tests {
         queue.push(at, wake(2));
         queue.push(VirtualTime::new(6_000), wake(3));
         queue.push(at, wake(1));
-        let last = queue.last_at(at).expect("two are due");
+        let last = queue.last_at(at).expect("two events should be due");
         assert_eq!(queue.up_to(last).collect::<Vec<_>>(), [&wake(2), &wake(1)]);
         // An event pushed later sorts after them, even if it is due at the same instant.
         let late = queue.push(at, wake(4));

@@ -37,11 +37,11 @@ pub const ENGINE_VERSION: u32 = 14 + cfg!(feature = "next-engine") as u32;
 /// The version of the recording format.
 pub const RECORDING_VERSION: u16 = 6;
 /// The maximum size of a chunk's payload, in bytes.
-pub const CHUNK_BYTES_MAX: usize = 256 << 20;
+pub const MAX_CHUNK_BYTES: usize = 256 << 20;
 /// The latest time that a recording may contain: about 35 years.
-pub const INSTANT_MAX: VirtualTime = VirtualTime::new(1 << 50);
+pub const MAX_INSTANT: VirtualTime = VirtualTime::new(1 << 50);
 /// The highest disk write sequence number that a recording may contain.
-pub const CYCLE_MAX: Cycle = Cycle::new(1 << 40);
+pub const MAX_CYCLE: Cycle = Cycle::new(1 << 40);
 
 const MAGIC: [u8; 4] = *b"RPrc";
 const HEADER_BYTES: usize = 4 + 2 + 4 + 4 + 4 + 8;
@@ -54,11 +54,11 @@ pub enum ExternalInput {
     /// The conductor processed a single event, as when the user steps through the run.
     Step,
     /// A store's output for the open round arrived before the store crashed or stopped.
-    AnswerCame(StoreId),
+    OutputReceived(StoreId),
     /// The open round stopped waiting for a store.
     StoreLate(StoreId),
     /// A late store's output arrived.
-    LateAnswer(StoreId),
+    LateOutput(StoreId),
     /// The clock stopped waiting for a write.
     DiskLate(StoreId, Cycle),
     /// A late write became durable.
@@ -76,7 +76,7 @@ pub enum ExternalInput {
     /// A store's disk could not be loaded.
     LoadFailed(StoreId, Stop),
     /// A store stopped itself.
-    Died(StoreId, Stop),
+    Exited(StoreId, Stop),
     /// A test drove a client other than the UI client.
     Client(ClientInput),
 }
@@ -101,7 +101,7 @@ pub struct RecordedInput {
 
 /// The hash of one store output.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct AnswerHash {
+pub struct OutputHash {
     /// The event under which the output was merged.
     pub seq: u64,
     pub store: StoreId,
@@ -127,7 +127,7 @@ pub(crate) enum Record {
         saved: Box<SavedCluster>,
     },
     Input(RecordedInput),
-    Answer(AnswerHash),
+    Output(OutputHash),
     /// The last record of a chunk. If later chunks are missing, the segment ends here.
     Checkpoint(Checkpoint),
 }
@@ -141,10 +141,10 @@ pub struct Segment {
     pub saved: SavedCluster,
     /// The external inputs, in arrival order.
     pub inputs: Vec<RecordedInput>,
-    /// How many hashes were dropped from the front of `answers` after a replay compared them.
-    pub answers_forgotten: usize,
+    /// How many hashes were dropped from the front of `outputs` after a replay compared them.
+    pub discarded_outputs: usize,
     /// The output hashes, in merge order.
-    pub answers: Vec<AnswerHash>,
+    pub outputs: Vec<OutputHash>,
     /// The segment can be replayed up to here.
     pub end: Checkpoint,
 }
@@ -152,13 +152,13 @@ pub struct Segment {
 impl Segment {
     /// The number of output hashes, including discarded ones. A recording from a URL has none.
     pub(crate) const fn output_hash_count(&self) -> usize {
-        self.answers_forgotten + self.answers.len()
+        self.discarded_outputs + self.outputs.len()
     }
 
     /// Keeps only the first `count` output hashes, counting those already discarded.
     pub(crate) fn truncate_output_hashes(&mut self, count: usize) {
-        self.answers_forgotten = self.answers_forgotten.min(count);
-        self.answers.truncate(count - self.answers_forgotten);
+        self.discarded_outputs = self.discarded_outputs.min(count);
+        self.outputs.truncate(count - self.discarded_outputs);
     }
 }
 
@@ -174,11 +174,11 @@ pub enum RecordingError {
     #[error("not a recording: no chunk starts at byte {at}")]
     NotARecording { at: usize },
     #[error("{}", version_mismatch_message("made it", "layout", (*found).into(), (*known).into()))]
-    OtherLayout { found: u16, known: u16 },
+    UnsupportedFormat { found: u16, known: u16 },
     #[error("a chunk of {bytes} bytes; the limit is {limit}")]
     TooLong { bytes: usize, limit: usize },
     #[error("chunk {chunk} of segment {segment} is corrupt: {reason}")]
-    Damaged {
+    Corrupt {
         segment: u32,
         chunk: u32,
         reason: String,
@@ -225,7 +225,7 @@ struct Chunk<'a> {
 
 impl<'a> Chunk<'a> {
     /// Parses the chunk at `at` and returns it with its end offset, or `None` if it is truncated.
-    fn take(bytes: &'a [u8], at: usize) -> Result<Option<(Self, usize)>, RecordingError> {
+    fn parse(bytes: &'a [u8], at: usize) -> Result<Option<(Self, usize)>, RecordingError> {
         let rest = &bytes[at..];
         let known = rest.len().min(MAGIC.len());
         if rest[..known] != MAGIC[..known] {
@@ -241,13 +241,13 @@ impl<'a> Chunk<'a> {
         let found = u16::from_le_bytes([header[4], header[5]]);
         if found != RECORDING_VERSION {
             let known = RECORDING_VERSION;
-            return Err(RecordingError::OtherLayout { found, known });
+            return Err(RecordingError::UnsupportedFormat { found, known });
         }
         let length = usize::try_from(number(14)).unwrap_or(usize::MAX);
-        if length > CHUNK_BYTES_MAX {
+        if length > MAX_CHUNK_BYTES {
             return Err(RecordingError::TooLong {
                 bytes: length,
-                limit: CHUNK_BYTES_MAX,
+                limit: MAX_CHUNK_BYTES,
             });
         }
         let Some(payload) = rest.get(..length) else {
@@ -264,7 +264,7 @@ impl<'a> Chunk<'a> {
     }
 
     fn records(&self) -> Result<Vec<Record>, RecordingError> {
-        let damaged = |reason: String| RecordingError::Damaged {
+        let damaged = |reason: String| RecordingError::Corrupt {
             segment: self.segment,
             chunk: self.number,
             reason,
@@ -298,7 +298,7 @@ impl Recording {
     ) -> Result<Self, RecordingError> {
         let mut at = 0;
         while at < bytes.len() {
-            let Some((chunk, end)) = Chunk::take(bytes, at)? else {
+            let Some((chunk, end)) = Chunk::parse(bytes, at)? else {
                 break;
             };
             at = end;
@@ -327,7 +327,7 @@ impl Recording {
             }
             let (builder, _) = open.as_mut().expect("a segment is open");
             for record in chunk.records()? {
-                builder.take(record)?;
+                builder.push_record(record)?;
             }
         }
         if let Some((builder, _)) = open {
@@ -345,8 +345,8 @@ struct Builder {
     segment: u32,
     start: Option<(u32, SavedCluster)>,
     inputs: Vec<RecordedInput>,
-    answers_forgotten: usize,
-    answers: Vec<AnswerHash>,
+    discarded_outputs: usize,
+    outputs: Vec<OutputHash>,
     end: Option<Checkpoint>,
 }
 
@@ -356,8 +356,8 @@ impl From<Segment> for Builder {
             segment: segment.segment,
             start: Some((segment.engine_version, segment.saved)),
             inputs: segment.inputs,
-            answers_forgotten: segment.answers_forgotten,
-            answers: segment.answers,
+            discarded_outputs: segment.discarded_outputs,
+            outputs: segment.outputs,
             end: Some(segment.end),
         }
     }
@@ -369,16 +369,16 @@ impl Builder {
             segment,
             start: None,
             inputs: Vec::new(),
-            answers_forgotten: 0,
-            answers: Vec::new(),
+            discarded_outputs: 0,
+            outputs: Vec::new(),
             end: None,
         }
     }
 
-    fn take(&mut self, record: Record) -> Result<(), RecordingError> {
-        let wrong = |reason| Err(RecordingError::inconsistent(self.segment, reason));
+    fn push_record(&mut self, record: Record) -> Result<(), RecordingError> {
+        let inconsistent = |reason| Err(RecordingError::inconsistent(self.segment, reason));
         if self.start.is_none() != matches!(record, Record::Start { .. }) {
-            return wrong("its start record is misplaced or duplicated");
+            return inconsistent("its start record is misplaced or duplicated");
         }
         match record {
             Record::Start {
@@ -390,30 +390,30 @@ impl Builder {
                     .check()
                     .map_err(|error| RecordingError::Saved { segment, error })?;
                 if saved.segment.checked_add(1) != Some(segment) {
-                    return wrong("it starts from another segment's cluster");
+                    return inconsistent("it starts from another segment's cluster");
                 }
                 self.start = Some((engine_version, *saved));
             }
             Record::Input(recorded) => {
                 let before = self.inputs.last().map(|recorded| recorded.at);
-                if before.is_some_and(|before| !before.leads_to(&recorded.at)) {
-                    return wrong("the external inputs are out of order");
+                if before.is_some_and(|before| !before.precedes(&recorded.at)) {
+                    return inconsistent("the external inputs are out of order");
                 }
                 let cycle = match recorded.input {
                     ExternalInput::Loaded { cycle, .. } => cycle,
                     _ => Cycle::ZERO,
                 };
-                if recorded.at.now > INSTANT_MAX || cycle > CYCLE_MAX {
-                    return wrong("a number is too large");
+                if recorded.at.now > MAX_INSTANT || cycle > MAX_CYCLE {
+                    return inconsistent("a number is too large");
                 }
                 self.inputs.push(recorded);
             }
-            Record::Answer(answer) => self.answers.push(answer),
+            Record::Output(output) => self.outputs.push(output),
             Record::Checkpoint(checkpoint) => {
                 let backwards =
                     |end: Checkpoint| end.seq > checkpoint.seq || end.now > checkpoint.now;
-                if self.end.is_some_and(backwards) || checkpoint.now > INSTANT_MAX {
-                    return wrong("its checkpoints are out of order");
+                if self.end.is_some_and(backwards) || checkpoint.now > MAX_INSTANT {
+                    return inconsistent("its checkpoints are out of order");
                 }
                 self.end = Some(checkpoint);
             }
@@ -424,14 +424,14 @@ impl Builder {
     fn finish(self) -> Result<Segment, RecordingError> {
         let missing = || RecordingError::inconsistent(self.segment, "it has no start");
         let (engine_version, saved) = self.start.ok_or_else(missing)?;
-        let endless = || RecordingError::inconsistent(self.segment, "it has no end");
-        let end = self.end.ok_or_else(endless)?;
+        let missing_end = || RecordingError::inconsistent(self.segment, "it has no end");
+        let end = self.end.ok_or_else(missing_end)?;
         let last = Position {
             seq: end.seq,
             closed: true,
             now: end.now,
         };
-        let beyond = |recorded: &RecordedInput| !recorded.at.leads_to(&last);
+        let beyond = |recorded: &RecordedInput| !recorded.at.precedes(&last);
         if self.inputs.last().is_some_and(beyond) {
             let reason = "an external input comes after the end";
             return Err(RecordingError::inconsistent(self.segment, reason));
@@ -441,8 +441,8 @@ impl Builder {
             engine_version,
             saved,
             inputs: self.inputs,
-            answers_forgotten: self.answers_forgotten,
-            answers: self.answers,
+            discarded_outputs: self.discarded_outputs,
+            outputs: self.outputs,
             end,
         })
     }
@@ -450,7 +450,7 @@ impl Builder {
 
 impl Position {
     /// Whether `later` can come after this position.
-    pub(crate) fn leads_to(&self, later: &Self) -> bool {
+    pub(crate) fn precedes(&self, later: &Self) -> bool {
         (self.seq, self.closed) <= (later.seq, later.closed) && self.now <= later.now
     }
 }
@@ -483,8 +483,8 @@ impl Recorder {
             .push(Record::Input(RecordedInput { at, input }));
     }
 
-    pub(crate) fn answer(&mut self, event: EventId, store: StoreId, hash: u64) {
-        self.pending.push(Record::Answer(AnswerHash {
+    pub(crate) fn record_output(&mut self, event: EventId, store: StoreId, hash: u64) {
+        self.pending.push(Record::Output(OutputHash {
             seq: event.seq,
             store,
             hash,
@@ -506,12 +506,12 @@ impl Recorder {
     }
 
     /// Takes the hashes of the outputs merged since the last call, discarding all other records.
-    pub(crate) fn take_output_hashes(&mut self) -> Vec<AnswerHash> {
-        let answers = self.pending.drain(..).filter_map(|record| match record {
-            Record::Answer(answer) => Some(answer),
+    pub(crate) fn take_output_hashes(&mut self) -> Vec<OutputHash> {
+        let outputs = self.pending.drain(..).filter_map(|record| match record {
+            Record::Output(output) => Some(output),
             _ => None,
         });
-        answers.collect()
+        outputs.collect()
     }
 }
 

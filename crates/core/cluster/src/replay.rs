@@ -12,7 +12,7 @@ use raftstore::{image::MemoryDisk, rows};
 use types::{
     disk::DiskImage,
     event::EventId,
-    frame::Owed,
+    frame::PendingIo,
     id::{Cycle, Incarnation, StoreId},
     io::{Output, Stop},
     sorted::SortedMap,
@@ -23,14 +23,14 @@ use crate::{
     conductor::Conductor,
     node::{Machine, Node, check_rules},
     node::{RuleRegistries, Server},
-    recording::{AnswerHash, ENGINE_VERSION, ExternalInput, RecordedInput, Recording, Segment},
+    recording::{ENGINE_VERSION, ExternalInput, OutputHash, RecordedInput, Recording, Segment},
     round::{HostEffect, Next, Round},
     saved::version_mismatch_message,
 };
 
 pub use continuation::{Continuation, Continued};
 pub use playback::{Goal, Playback, SeekError};
-pub use why::LINKS_MAX;
+pub use why::MAX_CHAIN_LENGTH;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Replayed {
@@ -66,7 +66,11 @@ impl SegmentEnd {
             now: conductor.now(),
             run: conductor.run_hash(),
             conductor: conductor.state_hash(),
-            stores: conductor.running().into_iter().map(store_end).collect(),
+            stores: conductor
+                .running_stores()
+                .into_iter()
+                .map(store_end)
+                .collect(),
         }
     }
 }
@@ -84,22 +88,22 @@ pub struct StoreEnd {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Divergence {
     #[error("{}", version_mismatch_message("made it", "engine", *found, *known))]
-    OtherEngine {
+    EngineMismatch {
         segment: u32,
         found: u32,
         known: u32,
     },
     #[error("at event {event}, {store} output {found:016x}, expected {recorded:?}")]
-    Answer {
+    Output {
         /// The first event whose output differs.
         event: EventId,
         store: StoreId,
         found: u64,
         /// The recorded hash, or `None` if the recording has no more outputs.
-        recorded: Option<AnswerHash>,
+        recorded: Option<OutputHash>,
     },
     #[error("{missing} recorded outputs remain after event {event}")]
-    AnswersMissing { event: EventId, missing: usize },
+    OutputsMissing { event: EventId, missing: usize },
     /// The replay missed the position of an external input, or of the end.
     #[error("at event {event}, the replay missed event {wanted} (open round: {open})")]
     Position {
@@ -110,8 +114,8 @@ pub enum Divergence {
         open: bool,
     },
     /// The clock is waiting for an input that the recording does not contain.
-    #[error("at event {event}, the clock is stuck waiting for {owed:?}")]
-    Held { event: EventId, owed: Owed },
+    #[error("at event {event}, the clock is stuck waiting for {pending:?}")]
+    Held { event: EventId, pending: PendingIo },
     /// An external input is invalid at its recorded position.
     #[error("at event {event}: {reason}")]
     ExternalInput { event: EventId, reason: String },
@@ -154,10 +158,10 @@ pub fn replay_segment<N: Node>(
     check_engine(segment)?;
     let mut replayer = Replayer::<N>::new(segment, setup);
     for recorded in &segment.inputs {
-        replayer.reach(recorded.at.seq, !recorded.at.closed, recorded.at.now)?;
+        replayer.run_to(recorded.at.seq, !recorded.at.closed, recorded.at.now)?;
         replayer.apply_input(recorded)?;
     }
-    replayer.reach(segment.end.seq, false, segment.end.now)?;
+    replayer.run_to(segment.end.seq, false, segment.end.now)?;
     replayer.finish(segment)
 }
 
@@ -165,7 +169,7 @@ fn check_engine(segment: &Segment) -> Result<(), Divergence> {
     if segment.engine_version == ENGINE_VERSION {
         return Ok(());
     }
-    Err(Divergence::OtherEngine {
+    Err(Divergence::EngineMismatch {
         segment: segment.segment,
         found: segment.engine_version,
         known: ENGINE_VERSION,
@@ -173,7 +177,7 @@ fn check_engine(segment: &Segment) -> Result<(), Divergence> {
 }
 
 /// Creates the conductor at the start of a segment. It records only in order to compare outputs.
-fn first_conductor(segment: &Segment) -> Conductor {
+fn initial_conductor(segment: &Segment) -> Conductor {
     let mut conductor = Conductor::resume(segment.saved.clone());
     if segment.output_hash_count() == 0 {
         conductor.stop_recording();
@@ -189,11 +193,11 @@ struct Replayer<'a, N: Node> {
     machines: SortedMap<StoreId, Machine<N>>,
     /// Outputs not yet passed to the conductor, for the open round and for late stores
     /// respectively.
-    answers: SortedMap<StoreId, Box<Output>>,
+    outputs: SortedMap<StoreId, Box<Output>>,
     late: SortedMap<StoreId, Box<Output>>,
-    /// The outputs to skip before comparing with `recorded` ([`Segment::answers_forgotten`]).
-    forgotten: usize,
-    recorded: std::slice::Iter<'a, AnswerHash>,
+    /// The outputs to skip before comparing with `recorded` ([`Segment::discarded_outputs`]).
+    to_skip: usize,
+    recorded: std::slice::Iter<'a, OutputHash>,
     /// Whether the recording has output hashes. A recording from a URL has none.
     has_hashes: bool,
 }
@@ -201,13 +205,13 @@ struct Replayer<'a, N: Node> {
 impl<'a, N: Node> Replayer<'a, N> {
     fn new(segment: &'a Segment, setup: &'a N::Setup) -> Self {
         Self {
-            conductor: first_conductor(segment),
+            conductor: initial_conductor(segment),
             setup,
             machines: SortedMap::new(),
-            answers: SortedMap::new(),
+            outputs: SortedMap::new(),
             late: SortedMap::new(),
-            forgotten: segment.answers_forgotten,
-            recorded: segment.answers.iter(),
+            to_skip: segment.discarded_outputs,
+            recorded: segment.outputs.iter(),
             has_hashes: segment.output_hash_count() > 0,
         }
     }
@@ -216,7 +220,7 @@ impl<'a, N: Node> Replayer<'a, N> {
         self.conductor.event()
     }
 
-    fn wrong(&self, reason: &str) -> Divergence {
+    fn invalid_input(&self, reason: &str) -> Divergence {
         Divergence::ExternalInput {
             event: self.event(),
             reason: reason.to_owned(),
@@ -225,23 +229,23 @@ impl<'a, N: Node> Replayer<'a, N> {
 
     /// Runs up to the position after event `seq`: within its round if `open`, and after it
     /// otherwise.
-    fn reach(&mut self, seq: u64, open: bool, now: VirtualTime) -> Result<(), Divergence> {
+    fn run_to(&mut self, seq: u64, open: bool, now: VirtualTime) -> Result<(), Divergence> {
         loop {
-            let here = self.event().seq;
+            let current_seq = self.event().seq;
             if self.conductor.is_round_open() {
-                if here == seq && open {
+                if current_seq == seq && open {
                     return Ok(());
                 }
-                self.close()?;
-            } else if here == seq && !open {
+                self.close_round()?;
+            } else if current_seq == seq && !open {
                 self.conductor.advance_to(now);
                 return Ok(());
-            } else if here >= seq {
+            } else if current_seq >= seq {
                 return Err(self.position_missed(seq, open));
             } else {
                 match self.conductor.next(now) {
                     Next::Round(round) => self.dispatch(&round)?,
-                    Next::Held(owed) => self.finish_writes(&owed)?,
+                    Next::Held(pending) => self.finish_writes(&pending)?,
                     Next::Idle { .. } => return Err(self.position_missed(seq, open)),
                 }
             }
@@ -257,27 +261,27 @@ impl<'a, N: Node> Replayer<'a, N> {
     }
 
     /// Closes the open round by passing its outputs to the conductor.
-    fn close(&mut self) -> Result<(), Divergence> {
-        for (store, output) in std::mem::take(&mut self.answers) {
-            self.conductor.answer(store, output);
+    fn close_round(&mut self) -> Result<(), Divergence> {
+        for (store, output) in std::mem::take(&mut self.outputs) {
+            self.conductor.submit_output(store, output);
         }
-        self.after_call()?;
+        self.verify_and_apply_effects()?;
         match self.conductor.pending_outputs().first() {
             None => Ok(()),
-            Some(&owed) => Err(Divergence::Held {
+            Some(&pending) => Err(Divergence::Held {
                 event: self.event(),
-                owed,
+                pending,
             }),
         }
     }
 
     fn dispatch(&mut self, round: &Round) -> Result<(), Divergence> {
-        self.after_call()?;
+        self.verify_and_apply_effects()?;
         for delivery in &round.deliveries {
-            let (setup, spare) = (self.setup, self.conductor.take_buffer());
+            let (setup, buffer) = (self.setup, self.conductor.take_buffer());
             let machine = self.machine(delivery.store);
-            let output = machine.call(&delivery.request, setup, spare);
-            self.answers.insert(delivery.store, output);
+            let output = machine.call(&delivery.request, setup, buffer);
+            self.outputs.insert(delivery.store, output);
         }
         Ok(())
     }
@@ -287,25 +291,25 @@ impl<'a, N: Node> Replayer<'a, N> {
     }
 
     /// Compares the merged outputs with the recording and executes the conductor's effects.
-    fn after_call(&mut self) -> Result<(), Divergence> {
+    fn verify_and_apply_effects(&mut self) -> Result<(), Divergence> {
         // Without hashes to compare, leave the records in the recorder: a `Continuation` needs
         // them.
-        let answers = self.has_hashes.then(|| self.conductor.take_output_hashes());
-        for answer in answers.into_iter().flatten() {
-            if self.forgotten > 0 {
-                self.forgotten -= 1;
+        let outputs = self.has_hashes.then(|| self.conductor.take_output_hashes());
+        for output in outputs.into_iter().flatten() {
+            if self.to_skip > 0 {
+                self.to_skip -= 1;
                 continue;
             }
             let recorded = self.recorded.next().copied();
-            if recorded != Some(answer) {
+            if recorded != Some(output) {
                 let segment = self.event().segment;
-                return Err(Divergence::Answer {
+                return Err(Divergence::Output {
                     event: EventId {
                         segment,
-                        seq: answer.seq,
+                        seq: output.seq,
                     },
-                    store: answer.store,
-                    found: answer.hash,
+                    store: output.store,
+                    found: output.hash,
                     recorded,
                 });
             }
@@ -313,7 +317,7 @@ impl<'a, N: Node> Replayer<'a, N> {
         for effect in self.conductor.take_effects() {
             match effect {
                 HostEffect::Crash { store } => {
-                    self.answers.remove(&store);
+                    self.outputs.remove(&store);
                     self.late.remove(&store);
                 }
                 HostEffect::Corrupt { store, nth } => {
@@ -331,22 +335,22 @@ impl<'a, N: Node> Replayer<'a, N> {
 
     /// Completes the writes that the clock is waiting for. A recording omits writes that were on
     /// time.
-    fn finish_writes(&mut self, owed: &[Owed]) -> Result<(), Divergence> {
+    fn finish_writes(&mut self, pending: &[PendingIo]) -> Result<(), Divergence> {
         let event = self.event();
-        for &owed in owed {
-            match owed {
-                Owed::Disk { store, cycle } => self.durable(store, cycle)?,
-                Owed::Load { .. } | Owed::Answer { .. } => {
-                    return Err(Divergence::Held { event, owed });
+        for &pending in pending {
+            match pending {
+                PendingIo::Disk { store, cycle } => self.complete_write(store, cycle)?,
+                PendingIo::Load { .. } | PendingIo::Output { .. } => {
+                    return Err(Divergence::Held { event, pending });
                 }
             }
         }
         Ok(())
     }
 
-    fn durable(&mut self, store: StoreId, cycle: Cycle) -> Result<(), Divergence> {
+    fn complete_write(&mut self, store: StoreId, cycle: Cycle) -> Result<(), Divergence> {
         if self.machine(store).flush(cycle, |_| {}).is_err() {
-            return Err(self.wrong("a write completed but was never issued"));
+            return Err(self.invalid_input("a write completed but was never issued"));
         }
         self.conductor.disk_done(store, cycle);
         Ok(())
@@ -356,60 +360,63 @@ impl<'a, N: Node> Replayer<'a, N> {
         match &recorded.input {
             ExternalInput::Act(action) => {
                 check_rules::<N>(self.setup, action)
-                    .map_err(|misuse| self.wrong(&misuse.to_string()))?;
+                    .map_err(|misuse| self.invalid_input(&misuse.to_string()))?;
                 let acted = self.conductor.act(action.clone());
-                acted.map_err(|misuse| self.wrong(&misuse.to_string()))?;
+                acted.map_err(|misuse| self.invalid_input(&misuse.to_string()))?;
             }
             ExternalInput::Step => self.step()?,
-            ExternalInput::AnswerCame(store) => {
-                let answer = self.answers.remove(store);
-                let answer = answer.ok_or_else(|| self.wrong("unexpected output"))?;
-                self.conductor.answer(*store, answer);
+            ExternalInput::OutputReceived(store) => {
+                let output = self.outputs.remove(store);
+                let output = output.ok_or_else(|| self.invalid_input("unexpected output"))?;
+                self.conductor.submit_output(*store, output);
             }
             ExternalInput::StoreLate(store) => {
-                let answer = self.answers.remove(store);
-                let answer = answer.ok_or_else(|| self.wrong("a late store has no output"))?;
-                self.late.insert(*store, answer);
+                let output = self.outputs.remove(store);
+                let output =
+                    output.ok_or_else(|| self.invalid_input("a late store has no output"))?;
+                self.late.insert(*store, output);
                 self.conductor.store_late(*store);
             }
-            ExternalInput::LateAnswer(store) => {
-                let answer = self.late.remove(store);
-                let answer = answer.ok_or_else(|| self.wrong("unexpected late output"))?;
-                self.conductor.late_output(*store, answer);
+            ExternalInput::LateOutput(store) => {
+                let output = self.late.remove(store);
+                let output = output.ok_or_else(|| self.invalid_input("unexpected late output"))?;
+                self.conductor.late_output(*store, output);
             }
             ExternalInput::DiskLate(store, cycle) => self.conductor.disk_late(*store, *cycle),
-            ExternalInput::DiskDone(store, cycle) => self.durable(*store, *cycle)?,
+            ExternalInput::DiskDone(store, cycle) => self.complete_write(*store, *cycle)?,
             ExternalInput::Loaded {
                 store,
                 cycle,
                 image,
-            } => self.loaded(*store, *cycle, image.as_ref())?,
+            } => self.load_disk(*store, *cycle, image.as_ref())?,
             ExternalInput::LoadLate(store) => self.conductor.load_late(*store),
             ExternalInput::LoadFailed(store, stop) => {
                 self.conductor.load_failed(*store, stop.clone());
             }
-            ExternalInput::Died(store, stop) => self.conductor.died(*store, stop.clone()),
+            ExternalInput::Exited(store, stop) => {
+                self.conductor.on_process_exit(*store, stop.clone())
+            }
             ExternalInput::Client(input) => {
-                let repeated = self.conductor.repeat(input.clone());
-                repeated.map_err(|misuse| self.wrong(&misuse.to_string()))?;
+                let repeated = self.conductor.replay_client_input(input.clone());
+                repeated.map_err(|misuse| self.invalid_input(&misuse.to_string()))?;
             }
         }
-        self.after_call()
+        self.verify_and_apply_effects()
     }
 
     fn step(&mut self) -> Result<(), Divergence> {
         loop {
             match self.conductor.step_one() {
                 Next::Round(round) => return self.dispatch(&round),
-                Next::Held(owed) => self.finish_writes(&owed)?,
-                Next::Idle { .. } => return Err(self.wrong("a step with no input")),
+                Next::Held(pending) => self.finish_writes(&pending)?,
+                Next::Idle { .. } => return Err(self.invalid_input("a step with no input")),
             }
         }
     }
 
     /// Replays a disk load. A store's disk image is recorded only on its first start in a segment;
     /// later starts use the disk that the previous process left.
-    fn loaded(
+    fn load_disk(
         &mut self,
         store: StoreId,
         cycle: Cycle,
@@ -420,22 +427,22 @@ impl<'a, N: Node> Replayer<'a, N> {
             let unusable = |stop| Divergence::Disk { event, store, stop };
             let disk = MemoryDisk::from_image(image).map_err(unusable)?;
             if rows::last_cycle(image).map_err(unusable)? != cycle {
-                return Err(self.wrong("a disk's last write differs from the recording"));
+                return Err(self.invalid_input("a disk's last write differs from the recording"));
             }
             self.machines.insert(store, Machine::with_disk(disk));
         } else {
-            let known = self.machines.get_mut(&store);
-            let flushed = known.map(|machine| {
+            let machine_slot = self.machines.get_mut(&store);
+            let flushed = machine_slot.map(|machine| {
                 let flushed = machine.flush(cycle, |_| {});
                 machine.crash(0, |_| {});
                 flushed
             });
             if flushed != Some(Ok(())) {
-                return Err(self.wrong("a store starts from an unknown disk"));
+                return Err(self.invalid_input("a store starts from an unknown disk"));
             }
         }
-        if !self.conductor.wants_load(store, image.is_some()) {
-            return Err(self.wrong("a disk was loaded without a request"));
+        if !self.conductor.is_awaiting_load(store, image.is_some()) {
+            return Err(self.invalid_input("a disk was loaded without a request"));
         }
         self.conductor.loaded(store, cycle, image.cloned());
         Ok(())
@@ -446,7 +453,7 @@ impl<'a, N: Node> Replayer<'a, N> {
         let (found, recorded) = (self.conductor.run_hash(), segment.end.run_hash);
         let missing = self.recorded.len();
         if missing > 0 {
-            return Err(Divergence::AnswersMissing { event, missing });
+            return Err(Divergence::OutputsMissing { event, missing });
         }
         if found != recorded {
             return Err(Divergence::RunHash {

@@ -22,7 +22,7 @@ impl Rng {
     ///
     /// Panics if `bound` is zero.
     pub fn below(&mut self, bound: u64) -> u64 {
-        assert!(bound > 0, "nothing lies below zero");
+        assert!(bound > 0, "bound must be positive");
         upper_half(self.0.next_u64(), bound)
     }
 
@@ -32,7 +32,7 @@ impl Rng {
     ///
     /// Panics if `min` is greater than `max`.
     pub fn between(&mut self, min: u64, max: u64) -> u64 {
-        assert!(min <= max, "{min} is above {max}");
+        assert!(min <= max, "{min} exceeds {max}");
         min + self.below(max - min + 1)
     }
 
@@ -48,7 +48,7 @@ impl Rng {
     ///
     /// Panics if `len` is zero.
     pub fn index(&mut self, len: usize) -> usize {
-        usize::try_from(self.below(len as u64)).expect("an index is below the length")
+        usize::try_from(self.below(len as u64)).expect("index fits in usize")
     }
 
     /// A random item. For an empty list, returns `None` without drawing a number.
@@ -65,7 +65,7 @@ fn upper_half(draw: u64, bound: u64) -> u64 {
         return (high * bound + ((low * bound) >> 32)) >> 32;
     }
     let wide = u128::from(draw) * u128::from(bound);
-    u64::try_from(wide >> 64).expect("the upper half of a product fits")
+    u64::try_from(wide >> 64).expect("upper half fits in u64")
 }
 
 #[cfg(test)]
@@ -86,7 +86,7 @@ mod tests {
     }
 
     #[test]
-    fn the_stream_is_the_same_in_every_build() {
+    fn sequence_is_stable_across_builds() {
         let mut rng = Rng::new(&(7_u64, "test"));
         let draws: Vec<u64> = (0..6).map(|_| rng.below(1_000_000)).collect();
         assert_eq!(draws, [770_467, 200_075, 64_927, 878_510, 90_885, 912_271]);

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use types::{
     event::EventId,
-    frame::Owed,
+    frame::PendingIo,
     id::{Incarnation, StoreId},
     io::{BootConfig, Envelope},
     time::{StoreTime, VirtualTime},
@@ -13,12 +13,12 @@ use types::{
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Next {
     /// A round was opened. Send its deliveries and pass each output to
-    /// [`Conductor::answer`](crate::Conductor::answer). The last output closes the round. A round
-    /// with no deliveries is already closed.
+    /// [`Conductor::submit_output`](crate::Conductor::submit_output). The last output closes the
+    /// round. A round with no deliveries is already closed.
     Round(Round),
     /// The clock is waiting for these outputs, writes or loads. Report each as done or late, then
     /// poll again.
-    Held(Vec<Owed>),
+    Held(Vec<PendingIo>),
     /// Nothing is due yet. The clock has advanced to the requested time.
     Idle {
         /// The time of the next event, if there is one.

@@ -3,19 +3,19 @@
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use types::{
-    action::{Action, STORES_MAX},
+    action::{Action, MAX_STORES},
     codec,
-    frame::{OPERATIONS_SHOWN, OperationFrame, OperationState},
+    frame::{MAX_FRAME_OPERATIONS, OperationFrame, OperationState},
     id::{Incarnation, StoreId},
     io::Stop,
-    link::OwnLink,
+    link::LinkOverride,
     settings::{SettingError, Settings},
     sort,
     store::{Change, Command, CommandResult},
     time::{StoreClock, VirtualTime},
 };
 
-use crate::{id_allocator::IdAllocator, recording::INSTANT_MAX, workload::WorkloadPlan};
+use crate::{id_allocator::IdAllocator, recording::MAX_INSTANT, workload::WorkloadPlan};
 
 /// The state needed to resume a cluster, excluding its disks. In-flight messages are not saved.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -33,7 +33,7 @@ pub struct SavedCluster {
     /// The blocked links, from sender to receiver, in ascending order.
     pub blocked: Vec<(StoreId, StoreId)>,
     /// The links with their own settings, in ascending order.
-    pub links: Vec<OwnLink>,
+    pub links: Vec<LinkOverride>,
     /// The stores, in ID order.
     pub stores: Vec<SavedStore>,
     /// The ID for the next store to be added.
@@ -56,14 +56,14 @@ pub struct SavedStore {
     pub incarnation: Incarnation,
     /// The name of its injected bug; `None` for the correct rules.
     pub rules: Option<String>,
-    pub state: SavedLife,
+    pub state: SavedProcessState,
     pub is_full: bool,
     pub clock: StoreClock,
 }
 
 /// A store's saved process state, which determines whether it restarts on resume.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub enum SavedLife {
+pub enum SavedProcessState {
     /// The store was running or starting, and restarts on resume.
     Up,
     Crashed,
@@ -86,28 +86,28 @@ pub enum SavedError {
     Inconsistent { reason: String },
 }
 
-/// The error text for data from another version. `number` is "layout" or "engine".
-pub(crate) fn version_mismatch_message(did: &str, number: &str, found: u32, known: u32) -> String {
+/// The error text for data from another version. `kind` is "layout" or "engine".
+pub(crate) fn version_mismatch_message(action: &str, kind: &str, found: u32, known: u32) -> String {
     let (age, advice) = match found > known {
         true => ("a newer", "; reload the page to update it"),
         false => ("an older", ""),
     };
-    format!("{age} version of the playground {did} ({number} {found}, here {known}){advice}")
+    format!("{age} version of the playground {action} ({kind} {found}, here {known}){advice}")
 }
 
 /// The version of the saved format.
 pub const SAVED_VERSION: u32 = 8;
 /// The maximum length of [`SavedCluster::pending_admin`].
-pub(crate) const PENDING_ADMIN_MAX: usize = 16;
+pub(crate) const MAX_PENDING_ADMIN: usize = 16;
 /// The maximum total size of saved commands and results, in bytes.
-const OPERATION_BYTES_MAX: usize = 4 << 20;
+const MAX_OPERATION_BYTES: usize = 4 << 20;
 /// The maximum number of segments. The segment is stored in the upper bits of request IDs.
-const SEGMENT_MAX: u32 = 1 << 20;
+const MAX_SEGMENTS: u32 = 1 << 20;
 /// A sanity limit, far above any realistic number of restarts or operations.
-const COUNT_MAX: u64 = 1 << 40;
+const MAX_COUNT: u64 = 1 << 40;
 
 /// The largest store ID.
-pub(crate) const STORE_ID_MAX: u64 = COUNT_MAX;
+pub(crate) const MAX_STORE_ID: u64 = MAX_COUNT;
 
 const MAGIC: [u8; 4] = *b"RPsv";
 
@@ -119,7 +119,7 @@ impl SavedCluster {
             id: StoreId::new(id),
             incarnation: Incarnation::ZERO,
             rules: None,
-            state: SavedLife::Up,
+            state: SavedProcessState::Up,
             is_full: false,
             clock: StoreClock::default(),
         };
@@ -175,12 +175,12 @@ impl SavedCluster {
     fn are_ids_valid(&self) -> bool {
         let ids: Vec<StoreId> = self.stores.iter().map(|store| store.id).collect();
         let stores = ids.iter().filter(|id| **id != StoreId::SCHEDULER).count();
-        (1..=STORES_MAX).contains(&(stores as u64))
+        (1..=MAX_STORES).contains(&(stores as u64))
             && ids.is_sorted_by(|a, b| a < b)
             && ids.contains(&StoreId::SCHEDULER) == (self.settings.scheduler)
             && ids.iter().all(|id| *id < self.next_store)
-            && self.next_store.get() <= STORE_ID_MAX
-            && self.ids.highest() < COUNT_MAX
+            && self.next_store.get() <= MAX_STORE_ID
+            && self.ids.max_id() < MAX_COUNT
     }
 
     /// Checks that a conductor can start from this cluster.
@@ -192,20 +192,20 @@ impl SavedCluster {
         let known = operation_ids
             .last()
             .is_none_or(|last| *last <= self.last_operation);
-        let lives = self.stores.iter().map(|store| store.incarnation.get());
+        let incarnations = self.stores.iter().map(|store| store.incarnation.get());
         let all: Vec<StoreId> = self.stores.iter().map(|store| store.id).collect();
-        let mut servers = all.clone();
-        servers.retain(|store| *store != StoreId::SCHEDULER);
+        let mut store_ids = all.clone();
+        store_ids.retain(|store| *store != StoreId::SCHEDULER);
         let links = self.links.iter().map(|link| (link.from, link.to));
         let links: Vec<(StoreId, StoreId)> = links.collect();
-        let to_others = links.iter().all(|(from, to)| from != to);
+        let has_no_self_links = links.iter().all(|(from, to)| from != to);
         for link in &self.links {
             link.plan.validate()?;
         }
         let rules = [
-            (self.segment < SEGMENT_MAX, "too many segments"),
+            (self.segment < MAX_SEGMENTS, "too many segments"),
             (
-                self.now <= INSTANT_MAX,
+                self.now <= MAX_INSTANT,
                 "the clock is too far in the future",
             ),
             (
@@ -214,16 +214,16 @@ impl SavedCluster {
             ),
             (
                 clocks.into_iter().all(|clock| {
-                    clock.rate().is_valid() && clock.latest() <= 2 * INSTANT_MAX.get()
+                    clock.rate().is_valid() && clock.max_timestamp_us() <= 2 * MAX_INSTANT.get()
                 }),
                 "invalid clock rate",
             ),
             (
-                lives.into_iter().all(|lives| lives < COUNT_MAX),
+                incarnations.into_iter().all(|count| count < MAX_COUNT),
                 "a store has too many restarts",
             ),
             (
-                self.cut.is_empty() || is_partition(&self.cut, &servers),
+                self.cut.is_empty() || is_partition(&self.cut, &store_ids),
                 "invalid partition groups",
             ),
             (
@@ -231,7 +231,7 @@ impl SavedCluster {
                 "blocked links are unsorted or refer to unknown stores",
             ),
             (
-                are_links_valid(&links, &all) && to_others,
+                are_links_valid(&links, &all) && has_no_self_links,
                 "link settings are unsorted or refer to unknown stores",
             ),
             (
@@ -239,13 +239,13 @@ impl SavedCluster {
                 "the workload is out of range",
             ),
             (
-                self.operations.len() <= OPERATIONS_SHOWN
-                    && self.pending_admin.len() <= PENDING_ADMIN_MAX,
+                self.operations.len() <= MAX_FRAME_OPERATIONS
+                    && self.pending_admin.len() <= MAX_PENDING_ADMIN,
                 "too many operations",
             ),
             (ascending && known, "the operations are out of order"),
             (
-                self.last_operation < COUNT_MAX,
+                self.last_operation < MAX_COUNT,
                 "too many operations in total",
             ),
         ];
@@ -258,10 +258,10 @@ impl SavedCluster {
     }
 }
 
-/// Whether `ways` is sorted and every link connects two of `stores`.
-fn are_links_valid(ways: &[(StoreId, StoreId)], stores: &[StoreId]) -> bool {
+/// Whether `links` is sorted and every link connects two of `stores`.
+fn are_links_valid(links: &[(StoreId, StoreId)], stores: &[StoreId]) -> bool {
     let is_known = |(from, to): &(StoreId, StoreId)| stores.contains(from) && stores.contains(to);
-    ways.iter().all(is_known) && ways.is_sorted_by(|a, b| a < b)
+    links.iter().all(is_known) && links.is_sorted_by(|a, b| a < b)
 }
 
 /// Whether there are at least two non-empty groups and each of `stores` appears exactly once.
@@ -278,10 +278,10 @@ pub(crate) fn newest_operations<'a>(
     let mut bytes = 0;
     let mut newest: Vec<OperationFrame> = operations
         .rev()
-        .take(OPERATIONS_SHOWN)
+        .take(MAX_FRAME_OPERATIONS)
         .take_while(|operation| {
             bytes += operation_bytes(operation);
-            bytes <= OPERATION_BYTES_MAX
+            bytes <= MAX_OPERATION_BYTES
         })
         .cloned()
         .collect();
@@ -356,22 +356,22 @@ mod tests {
 
     #[test]
     fn decode_rejects_inconsistent_cluster() {
-        let link = |from: u64, to: u64| OwnLink {
+        let link = |from: u64, to: u64| LinkOverride {
             from: StoreId::new(from),
             to: StoreId::new(to),
-            plan: LinkPlan::of(&Settings::default()),
+            plan: LinkPlan::from_settings(&Settings::default()),
         };
         let mut saved = SavedCluster::fresh(Settings::default(), None);
         saved.links = vec![link(1, 2), link(2, 1)];
         assert_eq!(SavedCluster::decode(&saved.encode()), Ok(saved.clone()));
-        let mut endless = link(1, 2);
-        endless.plan.latency_ms_max = u64::MAX;
+        let mut too_slow = link(1, 2);
+        too_slow.plan.latency_ms_max = u64::MAX;
         for links in [
             vec![link(2, 1), link(1, 2)],
             vec![link(1, 2), link(1, 2)],
             vec![link(1, 1)],
             vec![link(1, 6)],
-            vec![endless],
+            vec![too_slow],
         ] {
             saved.links = links;
             assert!(SavedCluster::decode(&saved.encode()).is_err(), "{saved:?}");

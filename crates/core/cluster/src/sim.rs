@@ -10,11 +10,11 @@ mod script_step;
 
 use raftstore::image::MemoryDisk;
 use types::{
-    action::{Acted, Action, MessageAction, Misuse},
+    action::{Action, ActionOutcome, MessageAction, Misuse},
     codec,
-    frame::{Holder, MessageFrame},
+    frame::{HoldReason, MessageFrame},
     id::StoreId,
-    link::OwnLink,
+    link::LinkOverride,
     settings::Settings,
     time::{ClockRate, US_PER_MS, VirtualTime},
 };
@@ -127,7 +127,7 @@ impl<N: Node> Simulation<N> {
         }
         match next.and_then(|_| self.script.pop()) {
             Some((_, script_step)) => {
-                self.act_as_planned(script_step);
+                self.run_script_step(script_step);
                 true
             }
             None => false,
@@ -140,24 +140,25 @@ impl<N: Node> Simulation<N> {
         self.host.end_faults();
     }
 
-    /// Calls [`Simulation::end_faults`] and reverts every reversible fault. `usual` holds the
+    /// Calls [`Simulation::end_faults`] and reverts every reversible fault. `baseline` holds the
     /// fault-free settings. Crashed stores stay crashed.
-    pub fn heal(&mut self, usual: &Settings) {
+    pub fn heal(&mut self, baseline: &Settings) {
         self.end_faults();
         let mut actions = vec![Action::Heal];
         for name in FAULT_SETTINGS {
-            let value = usual.get(name).expect("a setting of the table");
+            let value = baseline.get(name).expect("unknown setting");
             let name = name.to_owned();
             actions.push(Action::Set { name, value });
         }
         let saved = self.conductor.saved();
-        for OwnLink { from, to, .. } in saved.links {
+        for LinkOverride { from, to, .. } in saved.links {
             let plan = None;
             actions.push(Action::Link { from, to, plan });
         }
-        let by_hand = |frame: &MessageFrame| frame.held.is_some_and(|held| held.by == Holder::Hand);
+        let is_held_by_user =
+            |frame: &MessageFrame| frame.held.is_some_and(|held| held.by == HoldReason::User);
         let messages = self.conductor.frame().messages;
-        for frame in messages.into_iter().filter(by_hand) {
+        for frame in messages.into_iter().filter(is_held_by_user) {
             actions.push(Action::Message {
                 id: frame.id,
                 duplicate: frame.duplicate,
@@ -165,7 +166,7 @@ impl<N: Node> Simulation<N> {
             });
         }
         for store in saved.stores {
-            let (store, rate) = (store.id, ClockRate::TRUE);
+            let (store, rate) = (store.id, ClockRate::NORMAL);
             actions.push(Action::Resume { store });
             actions.push(Action::Drift { store, rate });
             let full = false;
@@ -179,7 +180,7 @@ impl<N: Node> Simulation<N> {
 
     /// Runs a script step. Invalid actions, such as crashing a store that has already stopped, are
     /// ignored.
-    fn act_as_planned(&mut self, script_step: ScriptStep) {
+    fn run_script_step(&mut self, script_step: ScriptStep) {
         match script_step {
             ScriptStep::Act(action) => drop(self.act(action)),
             ScriptStep::CrashAt { store, point } => self.crash_at(store, point),
@@ -226,7 +227,7 @@ impl<N: Node> Simulation<N> {
     ///
     /// Returns [`Misuse`] if the action is invalid or names an unknown injected bug. The state is
     /// left unchanged.
-    pub fn act(&mut self, action: Action) -> Result<Acted, Misuse> {
+    pub fn act(&mut self, action: Action) -> Result<ActionOutcome, Misuse> {
         check_rules::<N>(self.host.setup(), &action)?;
         let acted = self.conductor.act(action);
         self.host.execute_effects(&mut self.conductor);

@@ -18,13 +18,13 @@ use crate::{
 pub(crate) struct Slot {
     pub(crate) id: StoreId,
     pub(crate) incarnation: Incarnation,
-    pub(crate) life: SlotLife,
+    pub(crate) state: ProcessState,
     pub(crate) timer: Option<Timer>,
     pub(crate) write: Option<OpenWrite>,
     /// Set from the time a round stops waiting for this store until its output is merged.
     pub(crate) late: Option<Late>,
     /// Whether its disk image was recorded in this segment.
-    pub(crate) image_known: bool,
+    pub(crate) is_image_recorded: bool,
     pub(crate) pause: Option<Pause>,
     /// Whether its disk is full.
     pub(crate) is_full: bool,
@@ -45,7 +45,7 @@ pub(crate) struct Slot {
 
 /// The state of a store's process.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-pub(crate) enum SlotLife {
+pub(crate) enum ProcessState {
     /// The store has not responded to its boot request yet.
     Starting(Load),
     Up,
@@ -92,7 +92,7 @@ pub(crate) struct Late {
     /// The inputs that arrived since the store became late.
     pub(crate) waiting: Vec<Delivered>,
     /// The event that merges the store's output, once it has arrived.
-    pub(crate) answer: Option<Key>,
+    pub(crate) output_event: Option<Key>,
 }
 
 /// The state of a paused store.
@@ -101,19 +101,19 @@ pub(crate) struct Pause {
     /// The inputs that arrived during the pause.
     pub(crate) waiting: Vec<Delivered>,
     /// The event that ends the pause. Set once the user has resumed the store.
-    pub(crate) ends: Option<Key>,
+    pub(crate) resume_event: Option<Key>,
 }
 
 impl Slot {
-    pub(crate) fn new(id: StoreId, incarnation: Incarnation, life: SlotLife) -> Self {
+    pub(crate) fn new(id: StoreId, incarnation: Incarnation, state: ProcessState) -> Self {
         Self {
             id,
             incarnation,
-            life,
+            state,
             timer: None,
             write: None,
             late: None,
-            image_known: false,
+            is_image_recorded: false,
             pause: None,
             is_full: false,
             stalled_until: None,
@@ -126,7 +126,7 @@ impl Slot {
 
     /// Whether the store is starting or running.
     pub(crate) const fn is_alive(&self) -> bool {
-        matches!(self.life, SlotLife::Starting(_) | SlotLife::Up)
+        matches!(self.state, ProcessState::Starting(_) | ProcessState::Up)
     }
 
     /// Starts a disk transaction that completes at `due`, or fails it if the disk is full.
@@ -158,22 +158,25 @@ impl Slot {
     }
 
     /// Ends the store's process and removes its events from the queue.
-    pub(crate) fn end(&mut self, life: SlotLife, queue: &mut Queue) {
-        let boot = match self.life {
-            SlotLife::Starting(Load::Due { boot, .. }) => Some(boot),
+    pub(crate) fn end(&mut self, state: ProcessState, queue: &mut Queue) {
+        let boot = match self.state {
+            ProcessState::Starting(Load::Due { boot, .. }) => Some(boot),
             _ => None,
         };
         let timer = self.timer.take().map(|timer| timer.key);
         let write = self.write.take().and_then(|write| write.due);
-        let answer = self.late.take().and_then(|late| late.answer);
-        let pause = self.pause.take().and_then(|pause| pause.ends);
-        for key in [boot, timer, write, answer, pause].into_iter().flatten() {
+        let output_event = self.late.take().and_then(|late| late.output_event);
+        let pause = self.pause.take().and_then(|pause| pause.resume_event);
+        for key in [boot, timer, write, output_event, pause]
+            .into_iter()
+            .flatten()
+        {
             queue.remove(key);
         }
         // A planned crash that has not triggered yet carries over to the next start.
         self.planned_crash = self
             .planned_crash
             .map(|planned| PlannedCrash::new(planned.moment));
-        self.life = life;
+        self.state = state;
     }
 }

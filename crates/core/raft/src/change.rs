@@ -18,7 +18,7 @@ use crate::rules::{ChangeCheck, MemberKind};
 /// Decodes the membership change in `entry`. Returns `None` if the entry is of another kind or
 /// cannot be decoded.
 #[must_use]
-pub fn conf_change_of(entry: &Entry) -> Option<ConfChange> {
+pub fn decode_conf_change(entry: &Entry) -> Option<ConfChange> {
     match entry.kind {
         EntryKind::ConfChange => codec::decode(&entry.data).ok(),
         EntryKind::Normal | EntryKind::NoOp => None,
@@ -41,13 +41,13 @@ impl<O: Instrumentation> Peer<O> {
                 index: check.pending,
             });
         }
-        self.membership.after(change)?;
+        self.membership.with_change(change)?;
         Ok(self.append_change(change))
     }
 
     fn append_change(&mut self, change: &ConfChange) -> LogPosition {
         let data = codec::encode(change).into();
-        let position = self.append_own(EntryKind::ConfChange, data);
+        let position = self.append_as_leader(EntryKind::ConfChange, data);
         self.pending_change = position.index;
         position
     }
@@ -59,7 +59,7 @@ impl<O: Instrumentation> Peer<O> {
         if self.applied < self.log.truncated().index {
             return Err(ConfChangeError::BehindSnapshot);
         }
-        let membership = self.membership.after(change)?;
+        let membership = self.membership.with_change(change)?;
         self.set_membership(membership);
         Ok(self.membership.state().clone())
     }
@@ -69,7 +69,7 @@ impl<O: Instrumentation> Peer<O> {
         self.voter_sets = self.voter_sets_of(self.id);
         self.report_membership();
         match self.role {
-            Role::Leader => self.follow_membership(),
+            Role::Leader => self.sync_followers_with_membership(),
             Role::Candidate | Role::PreCandidate if !self.membership.is_voter(self.id) => {
                 self.become_follower(self.term(), None, RoleReason::Removed);
             }
@@ -85,7 +85,11 @@ impl<O: Instrumentation> Peer<O> {
         let is_learner = !is_voter && self.membership.contains(member);
         VoterSets {
             incoming: voter_sets.incoming
-                || is_learner && rule!(self.instrumentation, is_counted(MemberKind::Learner)),
+                || is_learner
+                    && rule!(
+                        self.instrumentation,
+                        counts_toward_quorum(MemberKind::Learner)
+                    ),
             ..voter_sets
         }
     }
@@ -96,7 +100,7 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Updates the leader's progress tracking for the new membership. The commit index may advance,
     /// because a smaller group has a smaller quorum.
-    fn follow_membership(&mut self) {
+    fn sync_followers_with_membership(&mut self) {
         let next = self.log.last_index().next();
         let members = self.membership.members();
         self.followers
@@ -114,10 +118,10 @@ impl<O: Instrumentation> Peer<O> {
         self.snapshots_wanted
             .retain(|to| self.membership.contains(*to));
         self.reads.suspend_lease();
-        let lost = self
+        let orphaned_transfer = self
             .transfer
             .filter(|transfer| !self.membership.is_voter(transfer.to));
-        if lost.is_some() {
+        if orphaned_transfer.is_some() {
             self.end_transfer(TransferEnd::Removed);
         }
         self.advance_commit();
@@ -130,7 +134,7 @@ impl<O: Instrumentation> Peer<O> {
     /// Leaves an `auto_leave` joint configuration once the change that entered it is applied. This
     /// is deferred while the leader rejects proposals: during a leadership transfer, a new entry
     /// would keep the transferee from catching up. (etcd drops the proposal and retries.)
-    pub(crate) fn leave_joint_when_due(&mut self) {
+    pub(crate) fn maybe_leave_joint(&mut self) {
         let is_due = self.membership.state().auto_leave
             && self.applied >= self.pending_change
             && self.check_accepts_proposals().is_ok();

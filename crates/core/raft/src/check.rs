@@ -5,7 +5,7 @@ use types::raft::{
     AppendResult, Entry, LogIndex, LogPosition, Message, MessageBody, MessageKind, Snapshot, Term,
 };
 
-use crate::config::TERM_OR_INDEX_MAX;
+use crate::config::MAX_TERM_OR_INDEX;
 use crate::error::StepError;
 use crate::instrumentation::Instrumentation;
 use crate::membership::Membership;
@@ -17,7 +17,7 @@ impl<O: Instrumentation> Peer<O> {
     pub(crate) fn validate_message(&self, message: &Message) -> Result<(), StepError> {
         let (from, kind) = (message.from, message.body.kind());
         if message.to != self.id || from == self.id || from == PeerId::ZERO {
-            return Err(StepError::NotForMe {
+            return Err(StepError::Misaddressed {
                 id: self.id,
                 from,
                 to: message.to,
@@ -26,7 +26,7 @@ impl<O: Instrumentation> Peer<O> {
         if kind.is_response() && !self.membership.contains(from) {
             return Err(StepError::UnknownPeer { from, kind });
         }
-        if message.term == Term::ZERO || largest(message) > TERM_OR_INDEX_MAX {
+        if message.term == Term::ZERO || largest_number(message) > MAX_TERM_OR_INDEX {
             return Err(StepError::OutOfRange { from, kind });
         }
         match &message.body {
@@ -54,8 +54,8 @@ impl<O: Instrumentation> Peer<O> {
 
     pub(crate) fn validate_against_log(&self, message: &Message) -> Result<(), StepError> {
         let (from, term) = (message.from, message.term);
-        let leads_it = self.leads() && term == self.term();
-        if leads_it && is_leader_message(message.body.kind()) {
+        let is_leader_of_term = self.is_leader() && term == self.term();
+        if is_leader_of_term && is_leader_message(message.body.kind()) {
             return Err(StepError::RivalLeader { from, term });
         }
         let last = self.log.last_index();
@@ -83,7 +83,7 @@ impl<O: Instrumentation> Peer<O> {
             }
             MessageBody::AppendResponse {
                 result: AppendResult::Matched { index },
-            } if leads_it && *index > last => Err(StepError::MatchBeyondLog {
+            } if is_leader_of_term && *index > last => Err(StepError::MatchBeyondLog {
                 from,
                 index: *index,
                 last,
@@ -121,43 +121,43 @@ pub(crate) fn is_leader_message(kind: MessageKind) -> bool {
 
 /// Returns the largest term, index or round in a message. These values are incremented later, so
 /// they must not be close to overflowing.
-fn largest(message: &Message) -> u64 {
-    let larger = |at: LogPosition| at.index.get().max(at.term.get());
-    let said = match &message.body {
+fn largest_number(message: &Message) -> u64 {
+    let max_field = |at: LogPosition| at.index.get().max(at.term.get());
+    let body_max = match &message.body {
         MessageBody::PreVote { last, commit } | MessageBody::RequestVote { last, commit, .. } => {
-            larger(*last).max(commit.index.get())
+            max_field(*last).max(commit.index.get())
         }
         MessageBody::PreVoteResponse { commit, .. }
-        | MessageBody::RequestVoteResponse { commit, .. } => larger(*commit),
+        | MessageBody::RequestVoteResponse { commit, .. } => max_field(*commit),
         MessageBody::Append {
             prev,
             entries,
             commit,
         } => {
             let end = entries.last().map_or(0, |last| last.index.get());
-            larger(*prev).max(commit.get()).max(end)
+            max_field(*prev).max(commit.get()).max(end)
         }
         MessageBody::AppendResponse { result } => match result {
             AppendResult::Matched { index } => index.get(),
-            AppendResult::Rejected { refused, hint } => larger(*hint).max(refused.get()),
+            AppendResult::Rejected { refused, hint } => max_field(*hint).max(refused.get()),
             AppendResult::Stale => 0,
         },
-        MessageBody::Heartbeat { commit, round } => commit.get().max(after(*round)),
+        MessageBody::Heartbeat { commit, round } => commit.get().max(next_round(*round)),
         MessageBody::HeartbeatResponse {
             commit,
             last,
             round,
-        } => commit.get().max(last.get()).max(after(*round)),
-        MessageBody::Snapshot { snapshot } => larger(snapshot.last),
+        } => commit.get().max(last.get()).max(next_round(*round)),
+        MessageBody::Snapshot { snapshot } => max_field(snapshot.last),
         MessageBody::ReadIndexResponse { index, .. } => index.get(),
         MessageBody::TimeoutNow
         | MessageBody::TransferLeader { .. }
         | MessageBody::ReadIndex { .. } => 0,
     };
-    said.max(message.term.get())
+    body_max.max(message.term.get())
 }
 
-fn after(round: u64) -> u64 {
+fn next_round(round: u64) -> u64 {
     round.saturating_add(1)
 }
 

@@ -11,7 +11,7 @@ use crate::node::Ready;
 
 /// The largest term or index accepted from a message or from disk: 2^52. The types hold values
 /// about twice as large, so adding to an accepted value never overflows.
-pub const TERM_OR_INDEX_MAX: u64 = 1 << 52;
+pub const MAX_TERM_OR_INDEX: u64 = 1 << 52;
 
 /// Limits on memory use and message size.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -69,6 +69,7 @@ pub struct Lease {
     pub refusal_us: u64,
 }
 
+/// The configuration of one peer. Start from [`Config::new`] or [`Config::preset`].
 #[derive(Debug, Clone, Serialize)]
 pub struct Config {
     /// Must not be zero.
@@ -143,7 +144,7 @@ impl Config {
 
     /// Like [`Config::new`], but with the options of `dialect`, which captures the differences
     /// between TinyKV, MIT 6.824 and etcd. Ignores `fixed_membership`, `own_compaction` and
-    /// `sessions`, which are implemented by the host.
+    /// `empty_log_at_start`, which are implemented by the host.
     #[must_use]
     pub fn dialect(dialect: &Dialect, id: PeerId, voters: Vec<PeerId>) -> Self {
         Self {
@@ -169,10 +170,10 @@ impl Config {
         if self.id == PeerId::ZERO {
             return Err(ConfigError::ZeroPeer);
         }
-        Membership::new(ConfState::of_voters(self.voters.clone()))?;
+        Membership::new(ConfState::from_voters(self.voters.clone()))?;
         check_timing(self.election_ticks, self.heartbeat_ticks)?;
         if self.limits.in_flight_appends == 0 || self.limits.append_entries == 0 {
-            return Err(ConfigError::NothingInFlight);
+            return Err(ConfigError::ZeroAppendLimit);
         }
         match self.lease {
             Some(lease) if lease.duration_us > lease.refusal_us => {
@@ -226,7 +227,7 @@ impl Restored {
     /// # Errors
     ///
     /// Returns [`ConfigError`] if a check fails, or if the term or last index exceeds
-    /// `TERM_OR_INDEX_MAX`.
+    /// `MAX_TERM_OR_INDEX`.
     pub fn validate(&self) -> Result<(), ConfigError> {
         let mut before = self.truncated;
         for entry in &self.entries {
@@ -244,7 +245,7 @@ impl Restored {
             && self.applied <= commit
             && commit <= before.index;
         if !ordered {
-            return Err(ConfigError::Disorder {
+            return Err(ConfigError::IndexesOutOfOrder {
                 truncated: self.truncated.index,
                 applied: self.applied,
                 commit,
@@ -255,7 +256,7 @@ impl Restored {
         if before.term > term {
             return Err(ConfigError::TermBehindLog { term, last: before });
         }
-        if term.get() > TERM_OR_INDEX_MAX || before.index.get() > TERM_OR_INDEX_MAX {
+        if term.get() > MAX_TERM_OR_INDEX || before.index.get() > MAX_TERM_OR_INDEX {
             return Err(ConfigError::TooLarge {
                 term,
                 index: before.index,
@@ -264,6 +265,7 @@ impl Restored {
         Ok(())
     }
 
+    /// The position of the last entry, or `truncated` if there are no entries.
     #[must_use]
     pub fn last(&self) -> LogPosition {
         self.entries.last().map_or(self.truncated, Entry::position)
@@ -297,8 +299,8 @@ impl Restored {
 
     /// Deletes the entries up to `to`, like [`crate::RawNode::compact`].
     pub fn compact(&mut self, to: LogIndex) {
-        let kept = self.entries.partition_point(|entry| entry.index <= to);
-        for entry in self.entries.drain(..kept) {
+        let compacted = self.entries.partition_point(|entry| entry.index <= to);
+        for entry in self.entries.drain(..compacted) {
             self.truncated = entry.position();
             self.truncated_hash = chain_entry(self.truncated_hash, &entry);
         }

@@ -17,7 +17,7 @@ impl<O: Instrumentation> Peer<O> {
     /// Starts an election if the rules allow it, preceded by a pre-vote if enabled. A leadership
     /// transfer skips the pre-vote.
     pub(crate) fn campaign(&mut self, reason: RoleReason) {
-        let transfer = reason == RoleReason::TransferAsked;
+        let transfer = reason == RoleReason::LeaderTransfer;
         let check = CampaignCheck {
             is_voter: self.membership.is_voter(self.id),
             role: self.role,
@@ -26,7 +26,7 @@ impl<O: Instrumentation> Peer<O> {
             in_lease: self.is_bound_by_lease(transfer),
         };
         if !rule!(self.instrumentation, may_campaign(&check)) || self.term().get() + 1 >= MAX_SAFE {
-            if !self.leads() {
+            if !self.is_leader() {
                 self.timer.reset_randomized();
             }
         } else if self.config.pre_vote && !transfer {
@@ -42,15 +42,15 @@ impl<O: Instrumentation> Peer<O> {
     pub(crate) fn handle_timeout_now(&mut self) {
         self.campaigns_once_applied = self.has_unapplied_membership();
         if !self.campaigns_once_applied {
-            self.campaign(RoleReason::TransferAsked);
+            self.campaign(RoleReason::LeaderTransfer);
         }
     }
 
     /// Starts an election that was deferred until a membership change or snapshot was applied.
-    pub(crate) fn campaign_when_applied(&mut self) {
+    pub(crate) fn maybe_resume_campaign(&mut self) {
         if self.campaigns_once_applied && !self.has_unapplied_membership() {
             self.campaigns_once_applied = false;
-            self.campaign(RoleReason::TransferAsked);
+            self.campaign(RoleReason::LeaderTransfer);
         }
     }
 
@@ -59,7 +59,7 @@ impl<O: Instrumentation> Peer<O> {
     fn is_bound_by_lease(&self, transfer: bool) -> bool {
         let check = VoteLeaseCheck {
             check_quorum: false,
-            ..self.vote_lease(transfer)
+            ..self.vote_lease_check(transfer)
         };
         rule!(self.instrumentation, in_lease(&check))
     }
@@ -88,9 +88,9 @@ impl<O: Instrumentation> Peer<O> {
     fn become_pre_candidate(&mut self, reason: RoleReason) {
         self.start_candidacy(Role::PreCandidate, reason);
         let (term, last) = (self.term().next(), self.log.last());
-        let commit = self.committed();
+        let commit = self.commit_position();
         for to in self.other_voters() {
-            self.send_in(term, to, MessageBody::PreVote { last, commit }, false);
+            self.send_with_term(term, to, MessageBody::PreVote { last, commit }, false);
         }
         self.count_vote(self.id, true);
     }
@@ -103,8 +103,8 @@ impl<O: Instrumentation> Peer<O> {
         self.start_candidacy(Role::Candidate, reason);
         let request = MessageBody::RequestVote {
             last: self.log.last(),
-            transfer: reason == RoleReason::TransferAsked,
-            commit: self.committed(),
+            transfer: reason == RoleReason::LeaderTransfer,
+            commit: self.commit_position(),
         };
         for to in self.other_voters() {
             self.send(to, request.clone(), false);
@@ -139,19 +139,19 @@ impl<O: Instrumentation> Peer<O> {
         );
         let granted = verdict == VoteVerdict::Granted;
         self.report_vote(candidate, term, last, verdict, true);
-        let answered = if granted {
+        let response_term = if granted {
             term
         } else {
             self.term().max(term.prev())
         };
-        let commit = self.committed();
-        let answer = MessageBody::PreVoteResponse { granted, commit };
-        self.send_in(answered, candidate, answer, false);
+        let commit = self.commit_position();
+        let response = MessageBody::PreVoteResponse { granted, commit };
+        self.send_with_term(response_term, candidate, response, false);
     }
 
     pub(crate) fn handle_pre_vote_response(&mut self, voter: PeerId, term: Term, granted: bool) {
-        let answers_this = !granted || term == self.term().next();
-        if self.role == Role::PreCandidate && answers_this {
+        let is_current = !granted || term == self.term().next();
+        if self.role == Role::PreCandidate && is_current {
             self.count_vote(voter, granted);
         }
     }
@@ -170,9 +170,9 @@ impl<O: Instrumentation> Peer<O> {
             self.timer.reset();
         }
         self.report_vote(candidate, self.term(), last, verdict, false);
-        let commit = self.committed();
-        let answer = MessageBody::RequestVoteResponse { granted, commit };
-        self.send(candidate, answer, granted);
+        let commit = self.commit_position();
+        let response = MessageBody::RequestVoteResponse { granted, commit };
+        self.send(candidate, response, granted);
     }
 
     pub(crate) fn report_vote(
@@ -222,8 +222,8 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Counts the candidate's own vote once it is persisted.
     pub(crate) fn count_own_vote(&mut self) {
-        let is_open = self.role == Role::Candidate && !self.votes.contains_key(&self.id);
-        if is_open
+        let is_uncounted = self.role == Role::Candidate && !self.votes.contains_key(&self.id);
+        if is_uncounted
             && rule!(
                 self.instrumentation,
                 own_vote_counts(self.hard_state, self.durable)
@@ -246,10 +246,10 @@ impl<O: Instrumentation> Peer<O> {
             RaftFact::VoteCounted {
                 voter,
                 granted,
-                yes: count(yes),
-                no: count(peer.votes.len() - yes),
-                needed: count(majority(largest)),
-                joint: JointCount::of(conf_state, &|voter| peer.votes.get(&voter) == Some(&true)),
+                yes: saturating_u32(yes),
+                no: saturating_u32(peer.votes.len() - yes),
+                needed: saturating_u32(majority(largest)),
+                joint: JointCount::new(conf_state, &|voter| peer.votes.get(&voter) == Some(&true)),
                 pre_vote: peer.role == Role::PreCandidate,
             }
         });
@@ -263,25 +263,25 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    /// Tallies an election. `answer` returns each voter's vote, or `None` if it has not voted. A
+    /// Tallies an election. `vote_of` returns each voter's vote, or `None` if it has not voted. A
     /// joint configuration requires a majority of both voter sets.
-    fn vote_result(&self, answer: impl Fn(&Self, PeerId) -> Option<bool>) -> VoteResult {
-        let half = |voters: &[PeerId]| {
-            let said = |wanted: bool| {
-                let is = |voter: &&PeerId| answer(self, **voter) == Some(wanted);
-                voters.iter().filter(is).count()
+    fn vote_result(&self, vote_of: impl Fn(&Self, PeerId) -> Option<bool>) -> VoteResult {
+        let tally = |voters: &[PeerId]| {
+            let count_votes = |granted: bool| {
+                let has_vote = |voter: &&PeerId| vote_of(self, **voter) == Some(granted);
+                voters.iter().filter(has_vote).count()
             };
             rule!(
                 self.instrumentation,
-                vote_result(voters.len(), said(true), said(false))
+                vote_result(voters.len(), count_votes(true), count_votes(false))
             )
         };
         let conf_state = self.membership.state();
-        let incoming = half(&conf_state.voters);
+        let incoming = tally(&conf_state.voters);
         if conf_state.is_joint() {
             rule!(
                 self.instrumentation,
-                joint_vote_result(incoming, half(&conf_state.outgoing))
+                joint_vote_result(incoming, tally(&conf_state.outgoing))
             )
         } else {
             incoming
@@ -290,14 +290,14 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Steps down if no quorum has responded since the last check.
     pub(crate) fn step_down_without_quorum(&mut self) {
-        let heard: Vec<PeerId> = self
+        let active: Vec<PeerId> = self
             .followers
             .iter_mut()
             .filter_map(|follower| follower.take_active().then_some(follower.id()))
             .collect();
-        let is_heard = |peer: &Self, voter| voter == peer.id || heard.contains(&voter);
-        let vote_result = self.vote_result(|peer, voter| Some(is_heard(peer, voter)));
-        if !rule!(self.instrumentation, keeps_leading(vote_result)) {
+        let is_active = |peer: &Self, voter| voter == peer.id || active.contains(&voter);
+        let vote_result = self.vote_result(|peer, voter| Some(is_active(peer, voter)));
+        if !rule!(self.instrumentation, passes_quorum_check(vote_result)) {
             self.become_follower(self.term(), None, RoleReason::QuorumLost);
         }
     }
@@ -311,18 +311,18 @@ impl<O: Instrumentation> Peer<O> {
         self.timer.reset_randomized();
         self.report_role(RoleReason::Won);
         let last = self.log.last_index();
-        let next = rule!(self.instrumentation, next_at_election(last));
+        let next = rule!(self.instrumentation, initial_next_index(last));
         let members = self.membership.members();
         self.followers = members
             .into_iter()
             .filter(|&member| member != self.id)
             .map(|member| self.new_progress(member, next))
             .collect();
-        self.pending_change = rule!(self.instrumentation, pending_at_election(last));
+        self.pending_change = rule!(self.instrumentation, initial_pending_change(last));
         self.reads.reset();
         self.uncommitted_bytes = 0;
         if self.config.no_op_on_election {
-            self.append_own(EntryKind::NoOp, Bytes::new());
+            self.append_as_leader(EntryKind::NoOp, Bytes::new());
         }
     }
 
@@ -335,7 +335,7 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     /// The position of the last entry that this peer knows to be committed.
-    pub(crate) fn committed(&self) -> LogPosition {
+    pub(crate) fn commit_position(&self) -> LogPosition {
         let index = self.hard_state.commit;
         let term = self.log.term(index).unwrap_or_default();
         LogPosition { index, term }
@@ -343,7 +343,12 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Takes the commit index from a vote response only if the vote was rejected. Discovering a
     /// committed membership change ends the candidacy, which would waste a granted vote.
-    pub(crate) fn commit_by_rejection(&mut self, from: PeerId, granted: bool, commit: LogPosition) {
+    pub(crate) fn commit_by_vote_rejection(
+        &mut self,
+        from: PeerId,
+        granted: bool,
+        commit: LogPosition,
+    ) {
         if !granted {
             self.commit_by_vote(from, commit);
         }
@@ -358,11 +363,11 @@ impl<O: Instrumentation> Peer<O> {
     /// position. Peer 1 can then apply the removal and win with its own vote.
     pub(crate) fn commit_by_vote(&mut self, from: PeerId, committed: LogPosition) {
         let advanced = committed.index > self.hard_state.commit;
-        if advanced && !self.leads() && self.log.term(committed.index) == Some(committed.term) {
+        if advanced && !self.is_leader() && self.log.term(committed.index) == Some(committed.term) {
             self.hard_state.commit = committed.index;
             self.report_commit(|_| CommitEvidence::Vote { from, committed });
-            let asks = matches!(self.role, Role::Candidate | Role::PreCandidate);
-            if asks && self.has_unapplied_change() {
+            let is_campaigning = matches!(self.role, Role::Candidate | Role::PreCandidate);
+            if is_campaigning && self.has_unapplied_change() {
                 self.become_follower(self.term(), None, RoleReason::ChangeLearned);
             }
         }
@@ -377,6 +382,6 @@ impl<O: Instrumentation> Peer<O> {
     }
 }
 
-fn count(votes: usize) -> u32 {
+fn saturating_u32(votes: usize) -> u32 {
     u32::try_from(votes).unwrap_or(u32::MAX)
 }

@@ -22,7 +22,7 @@ pub enum ConfigError {
     AutoLeaveWithoutJoint,
     /// An append limit is zero, so the leader could never send entries.
     #[error("the limits allow no append or no entry in flight; allow at least one of each")]
-    NothingInFlight,
+    ZeroAppendLimit,
     /// The lease would outlast the period in which followers withhold their votes.
     #[error(
         "a lease of {} us outlasts the {} us for which votes are refused; make it shorter by the \
@@ -51,14 +51,14 @@ pub enum ConfigError {
     /// The invariant `truncated <= applied <= commit <= last` is violated.
     #[error(
         "{}; the disk lost or mixed writes",
-        disorder([
+        describe_disorder([
             ("truncated", truncated),
             ("applied", applied),
             ("commit", commit),
             ("last", last),
         ])
     )]
-    Disorder {
+    IndexesOutOfOrder {
         truncated: LogIndex,
         applied: LogIndex,
         commit: LogIndex,
@@ -74,7 +74,7 @@ pub enum ConfigError {
 }
 
 /// Describes the first pair of indexes that is out of order.
-fn disorder(indexes: [(&str, &LogIndex); 4]) -> String {
+fn describe_disorder(indexes: [(&str, &LogIndex); 4]) -> String {
     let later = |nth| indexes.iter().skip(nth + 1);
     let pairs = indexes.iter().enumerate();
     let mut pairs = pairs.flat_map(|(nth, one)| later(nth).map(move |other| (one, other)));
@@ -88,20 +88,20 @@ fn disorder(indexes: [(&str, &LogIndex); 4]) -> String {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum StepError {
     /// The message is addressed to another peer, or comes from this peer itself.
-    #[error("a message from {from} to {to} came to {id}; deliver it to its receiver")]
-    NotForMe {
+    #[error("message from {from} to {to} was delivered to {id}")]
+    Misaddressed {
         id: PeerId,
         from: PeerId,
         to: PeerId,
     },
     /// A response from a peer that is not a member (TinyKV: `ErrStepPeerNotFound`).
-    #[error("{from} is not in the group, its {kind:?} is dropped")]
+    #[error("dropped {kind:?} from non-member {from}")]
     UnknownPeer { from: PeerId, kind: MessageKind },
     /// The term is zero, or a term, index or round exceeds 2^52.
-    #[error("the {kind:?} of {from} carries a term of zero or a number above 2^52; drop it")]
+    #[error("{kind:?} from {from} has term 0 or a number above 2^52")]
     OutOfRange { from: PeerId, kind: MessageKind },
     /// The entries of an append have a gap, or terms that decrease or exceed the message's term.
-    #[error("the append of {from} has {after} right after {before}, in a message of {term}")]
+    #[error("invalid append from {from} in {term}: {after} follows {before}")]
     BrokenEntries {
         from: PeerId,
         term: Term,
@@ -111,7 +111,7 @@ pub enum StepError {
     /// The message conflicts with a locally committed entry. This indicates a bug or data loss on
     /// one of the peers.
     #[error(
-        "{from} says that {index} has {theirs}, but it is committed here with {ours} \
+        "{from} sent {theirs} for index {index}, which is committed with {ours} \
          (commit {commit}); one of the two disks lost data"
     )]
     CommittedOverwritten {
@@ -138,19 +138,19 @@ pub enum StepError {
     },
     /// Another peer claims to be leader in this leader's term, which means that a voter voted
     /// twice.
-    #[error("{from} also leads {term}, which this peer leads; a voter voted twice")]
+    #[error("{from} and this peer are both leader in {term}; a voter voted twice")]
     RivalLeader { from: PeerId, term: Term },
     /// The snapshot's membership does not contain this peer.
-    #[error("the snapshot of {from} at {last} is of a group without this peer; drop it")]
+    #[error("snapshot {last} from {from} does not include this peer")]
     NotInSnapshot { from: PeerId, last: LogPosition },
     /// The snapshot ends at index 0, at term 0, or in a later term than the message's.
-    #[error("the snapshot of {from} ends at {last}, which no log of {term} holds; drop it")]
+    #[error("snapshot from {from} ends at {last}, which is invalid in {term}")]
     ImpossibleSnapshot {
         from: PeerId,
         term: Term,
         last: LogPosition,
     },
-    #[error("the snapshot of {from} has no possible membership: {error}")]
+    #[error("snapshot from {from} has an invalid membership: {error}")]
     BadSnapshot { from: PeerId, error: ConfigError },
     /// A follower acknowledged entries past the end of the leader's log.
     #[error("{from} claims to match up to {index}, but the leader's log ends at {last}")]
@@ -167,39 +167,42 @@ pub enum StepError {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum ConfChangeError {
     /// A joint configuration must be left before the next change.
-    #[error("the group is in a joint phase; leave it first")]
+    #[error("the configuration is joint; leave it first")]
     StillJoint,
     /// The change leaves a joint configuration, but the configuration is not joint.
-    #[error("the group is in no joint phase; there is nothing to leave")]
+    #[error("cannot leave a configuration that is not joint")]
     NotJoint,
     /// A snapshot that already includes the change arrived after the entry was returned to the
     /// host.
-    #[error("a snapshot brought a newer membership; drop changes from before it")]
+    #[error("the change is superseded by a newer snapshot")]
     BehindSnapshot,
     #[error("the change removes every voter; keep at least one")]
     NoVoters,
 }
 
+/// The reason why a leadership transfer cannot start.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum TransferError {
-    #[error("{to} has no vote in this group; transfer to a voter")]
+    #[error("cannot transfer leadership to non-voter {to}")]
     NotAVoter { to: PeerId },
-    #[error("no leader is known; ask again after the next election")]
+    #[error("no known leader; retry after the next election")]
     NoLeader,
 }
 
+/// The reason why a read cannot start. The caller may retry later.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum ReadError {
-    #[error("no leader is known; ask again after the next election")]
+    #[error("no known leader; retry after the next election")]
     NoLeader,
-    #[error("{limit} reads wait for their confirmation; ask again later")]
+    #[error("too many pending reads (limit {limit}); retry later")]
     TooMany { limit: usize },
 }
 
+/// The reason why the log cannot be compacted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum CompactError {
     /// Entries can be dropped only after the state machine has applied them.
-    #[error("{to} is not applied yet, only {applied} is; compact up to there at most")]
+    #[error("cannot compact to {to}: the applied index is {applied}")]
     NotApplied { to: LogIndex, applied: LogIndex },
 }
 
@@ -211,19 +214,20 @@ pub enum SnapshotError {
     NotWanted { to: PeerId },
     /// Entries between the snapshot's end and the log's first entry are missing, so the follower
     /// could not continue with appends.
-    #[error("the snapshot ends at {last}, but the log begins after {truncated}; make a newer one")]
+    #[error("the snapshot ends at {last}, but the log starts after {truncated}; take a newer one")]
     TooOld {
         last: LogPosition,
         truncated: LogPosition,
     },
     /// The snapshot ends past the applied index, or its term does not match the log.
     #[error("the snapshot ends at {last}, which is not an applied entry of this log")]
-    NotOurs { last: LogPosition },
+    NotInLog { last: LogPosition },
 }
 
+/// The reason why a proposal was rejected. Nothing was appended to the log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum ProposeError {
-    #[error("this peer does not lead; propose to {}", match leader {
+    #[error("not the leader; propose to {}", match leader {
         Some(leader) => leader.to_string(),
         None => "the next leader".to_owned(),
     })]
@@ -235,7 +239,7 @@ pub enum ProposeError {
     #[error("this leader was removed from the group; propose to the next one")]
     Removed,
     /// See [`crate::Limits::uncommitted_bytes`].
-    #[error("{bytes} bytes would be uncommitted, more than {limit}; propose again later")]
+    #[error("{bytes} uncommitted bytes would exceed the limit of {limit}; retry later")]
     TooMuchUncommitted {
         /// The total uncommitted bytes, including this proposal.
         bytes: usize,
@@ -256,21 +260,21 @@ mod tests {
 
     #[test]
     fn disorder_error_names_the_conflicting_indexes() {
-        for ([truncated, applied, commit, last], wanted) in [
+        for ([truncated, applied, commit, last], expected) in [
             ([3, 4, 4, 3], "last 3 is before applied 4"),
             ([3, 4, 5, 4], "last 4 is before commit 5"),
             ([5, 4, 5, 6], "applied 4 is before truncated 5"),
         ] {
             let [truncated, applied, commit, last] =
                 [truncated, applied, commit, last].map(LogIndex::new);
-            let error = ConfigError::Disorder {
+            let error = ConfigError::IndexesOutOfOrder {
                 truncated,
                 applied,
                 commit,
                 last,
             };
-            let told = error.to_string();
-            assert!(told.starts_with(wanted), "{told}");
+            let message = error.to_string();
+            assert!(message.starts_with(expected), "{message}");
         }
     }
 }

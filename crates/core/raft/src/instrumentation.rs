@@ -14,18 +14,18 @@
 //! use types::raft::Role;
 //!
 //! // A bug: a candidate's vote for itself counts before it is on disk (breaks invariant R12).
-//! static HASTY: Rules = Rules { own_vote_counts: |_, _| true, ..CORRECT };
+//! static BUGGY: Rules = Rules { own_vote_counts: |_, _| true, ..CORRECT };
 //!
 //! let config = Config::new(PeerId::new(1), vec![PeerId::new(1)]);
-//! let mut sound = RawNode::new(config.clone(), Restored::default())?;
-//! sound.campaign();
-//! assert_eq!(sound.role(), Role::Candidate);
+//! let mut correct = RawNode::new(config.clone(), Restored::default())?;
+//! correct.campaign();
+//! assert_eq!(correct.role(), Role::Candidate);
 //!
-//! let instrumentation = Instrumented { rules: &HASTY, trace: true };
-//! let mut hasty = RawNode::with_instrumentation(config, Restored::default(), instrumentation)?;
-//! hasty.campaign();
-//! assert_eq!(hasty.role(), Role::Leader);
-//! assert!(hasty.ready().is_some_and(|ready| !ready.facts.is_empty()));
+//! let instrumentation = Instrumented { rules: &BUGGY, trace: true };
+//! let mut buggy = RawNode::with_instrumentation(config, Restored::default(), instrumentation)?;
+//! buggy.campaign();
+//! assert_eq!(buggy.role(), Role::Leader);
+//! assert!(buggy.ready().is_some_and(|ready| !ready.facts.is_empty()));
 //! # Ok::<(), raft::ConfigError>(())
 //! ```
 

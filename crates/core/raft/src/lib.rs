@@ -14,6 +14,20 @@
 //! Create a peer with [`RawNode::new`]. To trace its decisions or to replace its rules, see
 //! [`instrumentation`].
 //!
+//! # Tutorial
+//!
+//! ## Elect a leader and replicate a command
+//!
+//! The *host* is the code that owns a peer. After each call, it processes the peer's [`Ready`]s:
+//!
+//! 1. Send `messages`.
+//! 2. Write the Ready to disk and call [`RawNode::persisted`].
+//! 3. Send `messages_after_persist`.
+//! 4. Apply `committed` to the state machine and call [`RawNode::applied`].
+//!
+//! This example hosts three peers, with [`Restored`] as an in-memory disk. Its writes complete
+//! immediately, so it sends both lists of messages together.
+//!
 //! ```
 //! use bytes::Bytes;
 //! use raft::{Config, RawNode, Restored};
@@ -41,7 +55,7 @@
 //!         nodes[at].persisted(ready.number);
 //!         for message in ready.messages.into_iter().chain(ready.messages_after_persist) {
 //!             let to = nodes.iter_mut().find(|node| node.id() == message.to);
-//!             to.expect("a known peer").step(message).expect("a valid message");
+//!             to.expect("unknown peer").step(message).expect("invalid message");
 //!         }
 //!         if let Some(last) = ready.committed.last() {
 //!             nodes[at].applied(last.index);
@@ -51,6 +65,7 @@
 //!     applied
 //! };
 //!
+//! // A real host calls `advance_ticks` periodically, and an election timeout starts the campaign.
 //! nodes[0].campaign();
 //! run(&mut nodes);
 //! assert_eq!(nodes[0].role(), Role::Leader);
@@ -58,8 +73,49 @@
 //! nodes[0].propose(Bytes::from_static(b"put k v"))?;
 //! let applied = run(&mut nodes);
 //! assert_eq!(applied, vec![Bytes::from_static(b"put k v"); 3]);
+//!
+//! // Restart a follower from its disk. The disk records no applied index, so the first Ready
+//! // returns all committed entries: the leader's no-op and the command.
+//! let config = Config::new(voters[1], voters.clone());
+//! let mut restarted = RawNode::new(config, disks[1].clone())?;
+//! assert_eq!(restarted.ready().map(|ready| ready.committed.len()), Some(2));
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
+//!
+//! ## Serve a linearizable read
+//!
+//! [`RawNode::read_index`] confirms leadership without writing to the log (thesis, section 6.4).
+//! The host may serve the read once it has applied the returned index.
+//!
+//! ```
+//! use raft::{Config, RawNode, Restored};
+//! use types::id::PeerId;
+//! use types::raft::ReadId;
+//!
+//! let id = PeerId::new(1);
+//! let mut node = RawNode::new(Config::new(id, vec![id]), Restored::default())?;
+//! node.campaign();
+//! while let Some(ready) = node.ready() {
+//!     node.persisted(ready.number);
+//!     if let Some(last) = ready.committed.last() {
+//!         node.applied(last.index);
+//!     }
+//! }
+//!
+//! node.read_index(ReadId(7))?;
+//! let ready = node.ready().expect("a single voter is its own quorum");
+//! assert_eq!(ready.reads[0].id, ReadId(7));
+//! assert!(ready.reads[0].index <= node.applied_index());
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+//!
+//! ## Next steps
+//!
+//! - Membership changes: [`RawNode::propose_conf_change`] and [`RawNode::apply_conf_change`].
+//! - Log compaction: [`RawNode::compact`] and [`RawNode::send_snapshot`].
+//! - Leadership transfer: [`RawNode::transfer_leader`].
+//!
+//! # Scope
 //!
 //! This crate has no notion of regions and uses no disks, clocks, threads or unseeded randomness.
 //! It does not forward proposals; clients must find the leader themselves.
@@ -88,8 +144,8 @@ mod timer;
 mod transfer;
 mod writes;
 
-pub use crate::change::conf_change_of;
-pub use crate::config::{Config, Lease, Limits, Restored, TERM_OR_INDEX_MAX};
+pub use crate::change::decode_conf_change;
+pub use crate::config::{Config, Lease, Limits, MAX_TERM_OR_INDEX, Restored};
 pub use crate::error::{
     CompactError, ConfChangeError, ConfigError, ProposeError, ReadError, SnapshotError, StepError,
     TransferError,

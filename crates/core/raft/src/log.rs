@@ -33,7 +33,7 @@ pub fn chain_entry(before: u64, entry: &Entry) -> u64 {
 }
 
 /// A batch with at least this many entries is not merged with others.
-const LARGE_BATCH: usize = 1_024;
+const LARGE_BATCH_LEN: usize = 1_024;
 
 /// Consecutive entries that share one allocation; never empty.
 #[derive(Debug, Clone)]
@@ -79,7 +79,7 @@ impl Batch {
 #[serde(bound = "")]
 pub struct Log<O: Instrumentation = Uninstrumented> {
     truncated: LogPosition,
-    #[serde(serialize_with = "as_if_unmerged")]
+    #[serde(serialize_with = "serialize_unmerged")]
     batches: VecDeque<Batch>,
     /// The leader's newest entries, which are not in a batch yet.
     tail: Vec<Entry>,
@@ -100,7 +100,12 @@ pub struct Log<O: Instrumentation = Uninstrumented> {
 }
 
 impl<O: Instrumentation> Log<O> {
-    /// Creates a log whose `entries` are already on disk. They follow `truncated` without a gap.
+    /// Creates a log whose `entries` are already on disk. `truncated_hash` is the prefix hash up to
+    /// `truncated`.
+    ///
+    /// # Panics
+    ///
+    /// Panics if `entries` do not follow `truncated` without a gap, or if their terms decrease.
     #[must_use]
     pub fn new(
         truncated: LogPosition,
@@ -145,6 +150,7 @@ impl<O: Instrumentation> Log<O> {
         self.last.index
     }
 
+    /// The position of the last entry, or `truncated` if the log is empty.
     #[must_use]
     pub fn last(&self) -> LogPosition {
         self.last
@@ -167,10 +173,11 @@ impl<O: Instrumentation> Log<O> {
         }
         let mut newest_first = self.terms.iter().rev();
         newest_first
-            .find(|since| since.index <= index)
-            .map(|since| since.term)
+            .find(|term_start| term_start.index <= index)
+            .map(|term_start| term_start.term)
     }
 
+    /// The entry at `index`, or `None` if it is compacted or past the end of the log.
     #[must_use]
     pub fn entry(&self, index: LogIndex) -> Option<&Entry> {
         self.entries(index, index).next()
@@ -190,7 +197,7 @@ impl<O: Instrumentation> Log<O> {
     /// Returns a prefix of `[from, to]` for one message or Ready, and its size in bytes. The prefix
     /// is limited to `count` entries and `bytes` bytes, but always has at least one entry. The
     /// range must be within the log. No entries are copied if a single batch holds the range.
-    pub(crate) fn within_limits(
+    pub(crate) fn slice_within_limits(
         &self,
         from: LogIndex,
         to: LogIndex,
@@ -198,18 +205,20 @@ impl<O: Instrumentation> Log<O> {
         bytes: usize,
     ) -> (Entries, usize) {
         let mut limit = SizeLimit::new(count, bytes);
-        if let Some((batch, range)) = self.batch_with(from, to) {
+        if let Some((batch, range)) = self.batch_containing(from, to) {
             let start = range.start;
-            let taken = limit.count(&batch.entries[range]);
+            let taken = limit.add_prefix(&batch.entries[range]);
             return (batch.entries.slice(start..start + taken), limit.bytes);
         }
-        let entries = self.entries(from, to).take_while(|entry| limit.take(entry));
+        let entries = self
+            .entries(from, to)
+            .take_while(|entry| limit.try_add(entry));
         (entries.cloned().collect(), limit.bytes)
     }
 
     /// Returns the batch that holds all of `[from, to]` and the range within it, or `None` if no
     /// single batch does.
-    fn batch_with(&self, from: LogIndex, to: LogIndex) -> Option<(&Batch, Range<usize>)> {
+    fn batch_containing(&self, from: LogIndex, to: LogIndex) -> Option<(&Batch, Range<usize>)> {
         let newest = self.batches.back()?;
         let batch = if newest.first <= from {
             newest
@@ -248,13 +257,13 @@ impl<O: Instrumentation> Log<O> {
         if end <= self.truncated.index {
             return self.truncated;
         }
-        for since in self.terms.iter().rev() {
-            if since.index <= end {
-                if since.term <= term {
-                    let term = since.term;
+        for term_start in self.terms.iter().rev() {
+            if term_start.index <= end {
+                if term_start.term <= term {
+                    let term = term_start.term;
                     return LogPosition { index: end, term };
                 }
-                end = since.index.prev();
+                end = term_start.index.prev();
                 if end <= self.truncated.index {
                     break;
                 }
@@ -280,7 +289,7 @@ impl<O: Instrumentation> Log<O> {
         };
         self.seal();
         for entry in &entries {
-            self.count(entry);
+            self.record_appended(entry);
         }
         self.batches.push_back(Batch::new(first, entries));
     }
@@ -293,7 +302,7 @@ impl<O: Instrumentation> Log<O> {
             kind,
             data,
         };
-        self.count(&entry);
+        self.record_appended(&entry);
         self.tail.push(entry);
         self.last
     }
@@ -311,7 +320,7 @@ impl<O: Instrumentation> Log<O> {
         let large = self
             .batches
             .iter()
-            .rposition(|batch| batch.entries.len() >= LARGE_BATCH);
+            .rposition(|batch| batch.entries.len() >= LARGE_BATCH_LEN);
         let from = large.map_or(0, |large| large + 1);
         if self.batches.len() < from + 2 {
             return;
@@ -330,7 +339,7 @@ impl<O: Instrumentation> Log<O> {
     }
 
     /// Records the term, position and hash of a newly appended entry.
-    fn count(&mut self, entry: &Entry) {
+    fn record_appended(&mut self, entry: &Entry) {
         assert!(
             entry.index == self.last.index.next() && entry.term >= self.last.term,
             "entry {} of {} cannot follow {}",
@@ -374,7 +383,7 @@ impl<O: Instrumentation> Log<O> {
         };
         while self
             .terms
-            .pop_back_if(|since| since.index >= from)
+            .pop_back_if(|term_start| term_start.index >= from)
             .is_some()
         {}
         self.persisted = self.persisted.min(from.prev());
@@ -403,7 +412,7 @@ impl<O: Instrumentation> Log<O> {
         while self
             .terms
             .get(1)
-            .is_some_and(|since| since.index <= to.next())
+            .is_some_and(|term_start| term_start.index <= to.next())
         {
             self.terms.pop_front();
         }
@@ -414,8 +423,8 @@ impl<O: Instrumentation> Log<O> {
     }
 
     /// Resets the log to a snapshot that ends at `last`. The old log matches the snapshot only up
-    /// to `equal`, so no later index counts as persisted until the snapshot is written.
-    pub(crate) fn reset(&mut self, last: LogPosition, prefix_hash: u64, equal: LogIndex) {
+    /// to `common_index`, so no later index counts as persisted until the snapshot is written.
+    pub(crate) fn reset(&mut self, last: LogPosition, prefix_hash: u64, common_index: LogIndex) {
         self.batches.clear();
         self.tail.clear();
         self.hashes.clear();
@@ -423,7 +432,7 @@ impl<O: Instrumentation> Log<O> {
         self.truncated = last;
         self.last = last;
         self.truncated_hash = prefix_hash;
-        self.persisted = self.persisted.min(equal);
+        self.persisted = self.persisted.min(common_index);
         self.writing = last.index;
     }
 
@@ -448,7 +457,7 @@ impl<O: Instrumentation> Log<O> {
         self.seal();
         let from = self.writing.next();
         self.writing = self.last_index();
-        match self.batch_with(from, self.writing) {
+        match self.batch_containing(from, self.writing) {
             Some((batch, range)) => batch.entries.slice(range),
             None => self.entries(from, self.writing).cloned().collect(),
         }
@@ -457,7 +466,7 @@ impl<O: Instrumentation> Log<O> {
 
 /// Serializes merged batches as if they were not merged. Merging must not change the hash of a
 /// peer's state.
-fn as_if_unmerged<S: Serializer>(
+fn serialize_unmerged<S: Serializer>(
     batches: &VecDeque<Batch>,
     serializer: S,
 ) -> Result<S::Ok, S::Error> {
@@ -479,34 +488,37 @@ fn as_if_unmerged<S: Serializer>(
 /// Limits the number and total size of the entries in a message or Ready.
 struct SizeLimit {
     count: usize,
-    count_max: usize,
+    max_count: usize,
     bytes: usize,
-    bytes_max: usize,
+    max_bytes: usize,
 }
 
 impl SizeLimit {
-    fn new(count_max: usize, bytes_max: usize) -> Self {
+    fn new(max_count: usize, max_bytes: usize) -> Self {
         let (count, bytes) = (0, 0);
         Self {
             count,
-            count_max,
+            max_count,
             bytes,
-            bytes_max,
+            max_bytes,
         }
     }
 
-    fn take(&mut self, entry: &Entry) -> bool {
-        let more = self.bytes.saturating_add(entry.data.len());
-        let fits = self.count == 0 || (self.count < self.count_max && more <= self.bytes_max);
+    fn try_add(&mut self, entry: &Entry) -> bool {
+        let total = self.bytes.saturating_add(entry.data.len());
+        let fits = self.count == 0 || (self.count < self.max_count && total <= self.max_bytes);
         if fits {
             self.count += 1;
-            self.bytes = more;
+            self.bytes = total;
         }
         fits
     }
 
-    fn count(&mut self, entries: &[Entry]) -> usize {
-        entries.iter().take_while(|entry| self.take(entry)).count()
+    fn add_prefix(&mut self, entries: &[Entry]) -> usize {
+        entries
+            .iter()
+            .take_while(|entry| self.try_add(entry))
+            .count()
     }
 }
 

@@ -28,7 +28,7 @@ pub(crate) struct VoterSets {
 impl Membership {
     /// Validates a membership loaded from disk or from a snapshot.
     pub(crate) fn new(mut state: ConfState) -> Result<Self, ConfigError> {
-        for list in lists(&mut state) {
+        for list in peer_lists(&mut state) {
             sort::ascending(list);
             if let Some(pair) = list.windows(2).find(|pair| pair[0] == pair[1]) {
                 return Err(ConfigError::RepeatedVoter { voter: pair[0] });
@@ -37,16 +37,16 @@ impl Membership {
                 return Err(ConfigError::ZeroPeer);
             }
         }
-        let twice = |peer: &&PeerId| state.is_voter(**peer);
-        if let Some(&peer) = state.learners.iter().find(twice) {
+        let is_voter = |peer: &&PeerId| state.is_voter(**peer);
+        if let Some(&peer) = state.learners.iter().find(is_voter) {
             return Err(ConfigError::VotingLearner { peer });
         }
-        let stray = |peer: &&PeerId| !state.outgoing.contains(peer);
-        if let Some(&peer) = state.learners_next.iter().find(stray) {
+        let is_not_outgoing = |peer: &&PeerId| !state.outgoing.contains(peer);
+        if let Some(&peer) = state.learners_next.iter().find(is_not_outgoing) {
             return Err(ConfigError::VotingLearner { peer });
         }
-        let demoted_twice = |peer: &&PeerId| state.voters.contains(peer);
-        if let Some(&peer) = state.learners_next.iter().find(demoted_twice) {
+        let is_incoming = |peer: &&PeerId| state.voters.contains(peer);
+        if let Some(&peer) = state.learners_next.iter().find(is_incoming) {
             return Err(ConfigError::VotingLearner { peer });
         }
         if state.auto_leave && !state.is_joint() {
@@ -104,7 +104,7 @@ impl Membership {
     }
 
     /// Returns the membership after applying `change`, or an error if the change is invalid.
-    pub(crate) fn after(&self, change: &ConfChange) -> Result<Self, ConfChangeError> {
+    pub(crate) fn with_change(&self, change: &ConfChange) -> Result<Self, ConfChangeError> {
         if change.is_leave_joint() {
             return self.leave_joint();
         }
@@ -117,7 +117,7 @@ impl Membership {
             next.state.auto_leave = change.transition != Transition::JointExplicit;
         }
         for &single in &change.changes {
-            next.take_step(single);
+            next.apply_single_change(single);
         }
         // TinyKV deletes a group by removing its last voter. Any non-empty group needs a voter.
         let has_members = next.is_joint() || !next.state.learners.is_empty();
@@ -143,7 +143,7 @@ impl Membership {
     /// Applies one step of a change. Peer ID 0 marks a canceled step (TinyKV, etcd). An outgoing
     /// voter cannot also be a learner, so its demotion is deferred until the group leaves the joint
     /// configuration.
-    fn take_step(&mut self, change: SingleChange) {
+    fn apply_single_change(&mut self, change: SingleChange) {
         let state = &mut self.state;
         match change {
             _ if change.peer() == PeerId::ZERO => {}
@@ -169,7 +169,7 @@ impl Membership {
     }
 }
 
-fn lists(state: &mut ConfState) -> [&mut Vec<PeerId>; 4] {
+fn peer_lists(state: &mut ConfState) -> [&mut Vec<PeerId>; 4] {
     [
         &mut state.voters,
         &mut state.learners,

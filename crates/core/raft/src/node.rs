@@ -111,7 +111,7 @@ impl<O: Instrumentation> RawNode<O> {
     ///
     /// # Errors
     ///
-    /// [`ConfigError`] if `config` or `restored` is invalid.
+    /// Returns [`ConfigError`] if `config` or `restored` is invalid.
     pub fn with_instrumentation(
         config: Config,
         restored: Restored,
@@ -159,10 +159,10 @@ impl<O: Instrumentation> RawNode<O> {
     /// change this value.
     #[must_use]
     pub fn ticks_to_deadline(&self) -> u32 {
-        self.peer.timer.to_deadline(self.peer.timer_mode())
+        self.peer.timer.ticks_to_deadline(self.peer.timer_mode())
     }
 
-    /// Handles a message. Late and duplicate messages are not errors.
+    /// Handles a message (paper, figure 2). Late and duplicate messages are not errors.
     ///
     /// # Errors
     ///
@@ -182,8 +182,9 @@ impl<O: Instrumentation> RawNode<O> {
         self.peer.would_restore(message)
     }
 
-    /// Appends a command to the leader's log. The command is committed if a committed entry has the
-    /// returned position. It is lost if a committed entry has the same index but another term.
+    /// Appends a command to the leader's log (paper, section 5.3). The command is committed if a
+    /// committed entry has the returned position. It is lost if a committed entry has the same
+    /// index but another term.
     ///
     /// # Errors
     ///
@@ -204,8 +205,8 @@ impl<O: Instrumentation> RawNode<O> {
         self.peer.propose_no_op()
     }
 
-    /// Appends a membership change to the leader's log. It takes effect on each peer when that
-    /// peer's host applies the entry with [`RawNode::apply_conf_change`].
+    /// Appends a membership change to the leader's log (thesis, chapter 4). It takes effect on each
+    /// peer when that peer's host applies the entry with [`RawNode::apply_conf_change`].
     ///
     /// # Errors
     ///
@@ -218,8 +219,8 @@ impl<O: Instrumentation> RawNode<O> {
         self.peer.propose_conf_change(change)
     }
 
-    /// Applies a committed membership change, as decoded by [`crate::conf_change_of`]. Call this
-    /// before [`RawNode::applied`] for that entry. To reject the change, skip this call.
+    /// Applies a committed membership change, as decoded by [`crate::decode_conf_change`]. Call
+    /// this before [`RawNode::applied`] for that entry. To reject the change, skip this call.
     ///
     /// # Errors
     ///
@@ -254,7 +255,7 @@ impl<O: Instrumentation> RawNode<O> {
         self.peer.read_index(id)
     }
 
-    /// Sends a snapshot requested through [`Ready::snapshots_wanted`].
+    /// Sends a snapshot requested through [`Ready::snapshots_wanted`] (paper, section 7).
     ///
     /// # Errors
     ///
@@ -283,11 +284,12 @@ impl<O: Instrumentation> RawNode<O> {
         self.peer.report_snapshot(to, arrived);
     }
 
-    /// Deletes log entries up to `to`. They must be applied, so that a snapshot can replace them.
+    /// Deletes log entries up to `to` (paper, section 7). They must be applied, so that a snapshot
+    /// can replace them.
     ///
     /// # Errors
     ///
-    /// [`CompactError`] if `to` is not applied.
+    /// Returns [`CompactError`] if `to` is not both applied and persisted.
     pub fn compact(&mut self, to: LogIndex) -> Result<(), CompactError> {
         self.peer.compact(to)
     }
@@ -297,10 +299,10 @@ impl<O: Instrumentation> RawNode<O> {
         self.peer.forget_leader();
     }
 
-    /// Starts an election as if the election timer had expired. Ignored if this peer is the leader
-    /// or is not a voter.
+    /// Starts an election as if the election timer had expired (paper, section 5.2). Ignored if
+    /// this peer is the leader or is not a voter.
     pub fn campaign(&mut self) {
-        self.peer.campaign(RoleReason::Asked);
+        self.peer.campaign(RoleReason::Requested);
     }
 
     /// Takes the facts emitted since the last Ready, so that the host can interleave its own facts
@@ -322,7 +324,7 @@ impl<O: Instrumentation> RawNode<O> {
             || !peer.snapshots_wanted.is_empty()
             || peer.reads.has_confirmed()
             || peer.reads.needs_round()
-            || self.may_apply() > peer.applying
+            || self.max_apply_index() > peer.applying
             || peer
                 .followers
                 .iter()
@@ -343,7 +345,7 @@ impl<O: Instrumentation> RawNode<O> {
         }
         let peer = &mut self.peer;
         if peer.reads.needs_round() {
-            peer.send_round();
+            peer.send_heartbeat_round();
         }
         peer.send_appends();
         self.number += 1;
@@ -355,7 +357,7 @@ impl<O: Instrumentation> RawNode<O> {
             || !ready.entries.is_empty()
             || current.term != self.last_hard_state.term
             || current.vote != self.last_hard_state.vote;
-        move_all(&mut peer.outbox, &mut ready.messages);
+        move_into(&mut peer.outbox, &mut ready.messages);
         ready.messages_after_persist.clear();
         if ready.must_persist {
             let last = peer.log.last_index();
@@ -363,35 +365,41 @@ impl<O: Instrumentation> RawNode<O> {
         } else if peer.writes.is_empty() {
             ready.messages.append(&mut peer.after_persist);
         }
-        move_all(&mut peer.after_persist, &mut ready.messages_after_persist);
+        move_into(&mut peer.after_persist, &mut ready.messages_after_persist);
         ready.hard_state = (current != self.last_hard_state).then_some(current);
         self.last_hard_state = current;
-        move_all(&mut peer.snapshots_wanted, &mut ready.snapshots_wanted);
+        move_into(&mut peer.snapshots_wanted, &mut ready.snapshots_wanted);
         peer.reads.take_confirmed(&mut ready.reads);
-        move_all(&mut peer.facts, &mut ready.facts);
+        move_into(&mut peer.facts, &mut ready.facts);
         ready.committed = self.take_committed();
         true
     }
 
-    fn may_apply(&self) -> LogIndex {
+    fn max_apply_index(&self) -> LogIndex {
         let log = &self.peer.log;
         rule!(
             self.peer.instrumentation,
-            may_apply(self.peer.hard_state.commit, log.persisted())
+            max_apply_index(self.peer.hard_state.commit, log.persisted())
         )
         .min(log.last_index())
     }
 
     fn take_committed(&mut self) -> Entries {
-        let (from, to) = (self.peer.applying.next(), self.may_apply());
+        let (from, to) = (self.peer.applying.next(), self.max_apply_index());
         if to < from {
             return Entries::default();
         }
         let limit = self.peer.config.limits.committed_bytes;
-        let (committed, _) = self.peer.log.within_limits(from, to, usize::MAX, limit);
+        let (committed, _) = self
+            .peer
+            .log
+            .slice_within_limits(from, to, usize::MAX, limit);
         if let Some(last) = committed.last() {
             let commit = self.peer.hard_state.commit;
-            self.peer.applying = rule!(self.peer.instrumentation, handed_over(last.index, commit));
+            self.peer.applying = rule!(
+                self.peer.instrumentation,
+                applying_index(last.index, commit)
+            );
         }
         committed
     }
@@ -404,7 +412,7 @@ impl<O: Instrumentation> RawNode<O> {
     pub fn persisted(&mut self, number: u64) {
         assert!(
             number <= self.number,
-            "Ready {number} cannot be durable, the last one handed out is {}",
+            "Ready {number} cannot be durable, the last one returned is {}",
             self.number
         );
         self.peer.persisted(number);
@@ -418,12 +426,12 @@ impl<O: Instrumentation> RawNode<O> {
     pub fn applied(&mut self, to: LogIndex) {
         assert!(
             to <= self.peer.applying,
-            "{to} cannot be applied, the last entry handed out is {}",
+            "{to} cannot be applied, the last entry returned is {}",
             self.peer.applying
         );
         self.peer.applied = self.peer.applied.max(to);
-        self.peer.leave_joint_when_due();
-        self.peer.campaign_when_applied();
+        self.peer.maybe_leave_joint();
+        self.peer.maybe_resume_campaign();
     }
 
     #[must_use]
@@ -431,6 +439,7 @@ impl<O: Instrumentation> RawNode<O> {
         self.peer.id
     }
 
+    /// The current membership. A change is reflected once it is applied.
     #[must_use]
     pub fn conf_state(&self) -> &ConfState {
         self.peer.membership.state()
@@ -466,10 +475,10 @@ impl<O: Instrumentation> RawNode<O> {
     #[must_use]
     pub fn entry_quorum(&self, index: LogIndex) -> EntryQuorum {
         let own = self.peer.log.persisted();
-        let matched = self.peer.by_voter(own, Progress::matched);
-        let of = |peer| matched.iter().find(|(id, _)| *id == peer);
+        let matched = self.peer.values_by_voter(own, Progress::matched);
+        let find_voter = |peer| matched.iter().find(|(id, _)| *id == peer);
         EntryQuorum::new(self.conf_state(), index, |peer| {
-            of(peer).map_or(LogIndex::ZERO, |(_, matched)| *matched)
+            find_voter(peer).map_or(LogIndex::ZERO, |(_, matched)| *matched)
         })
     }
 
@@ -490,21 +499,25 @@ impl<O: Instrumentation> RawNode<O> {
         self.peer.hard_state
     }
 
+    /// The current term (paper, figure 2: currentTerm). It may not be persisted yet.
     #[must_use]
     pub fn term(&self) -> Term {
         self.peer.hard_state.term
     }
 
+    /// The highest index known to be committed (paper, figure 2: commitIndex).
     #[must_use]
     pub fn commit(&self) -> LogIndex {
         self.peer.hard_state.commit
     }
 
+    /// The highest index reported with [`RawNode::applied`] (paper, figure 2: lastApplied).
     #[must_use]
     pub fn applied_index(&self) -> LogIndex {
         self.peer.applied
     }
 
+    /// The in-memory log, including entries that are not persisted yet.
     #[must_use]
     pub fn log(&self) -> &Log<O> {
         &self.peer.log
@@ -526,6 +539,7 @@ impl<O: Instrumentation> RawNode<O> {
         self.peer.votes.iter().map(|(&voter, &vote)| (voter, vote))
     }
 
+    /// The election and heartbeat timers, for display and tests.
     #[must_use]
     pub fn timer(&self) -> &Timer {
         &self.peer.timer
@@ -533,7 +547,7 @@ impl<O: Instrumentation> RawNode<O> {
 }
 
 /// Replaces the contents of `to` with those of `from`. Swaps the buffers to avoid allocating.
-pub(crate) fn move_all<T>(from: &mut Vec<T>, to: &mut Vec<T>) {
+pub(crate) fn move_into<T>(from: &mut Vec<T>, to: &mut Vec<T>) {
     to.clear();
     // If `from` is empty, let it keep its buffer.
     if !from.is_empty() {

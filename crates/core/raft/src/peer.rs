@@ -189,17 +189,17 @@ impl<O: Instrumentation> Peer<O> {
 
     pub(crate) fn set_timing(&mut self, election: u32, heartbeat: u32) -> Result<(), ConfigError> {
         check_timing(election, heartbeat)?;
-        let changes = (election, heartbeat) != self.config.timing();
-        if changes && self.config.lease.is_some() {
+        let is_changed = (election, heartbeat) != self.config.timing();
+        if is_changed && self.config.lease.is_some() {
             return Err(ConfigError::LeaseHeld);
         }
         self.config.election_ticks = election;
         self.config.heartbeat_ticks = heartbeat;
-        self.timer.set(election, heartbeat);
+        self.timer.set_timing(election, heartbeat);
         Ok(())
     }
 
-    pub(crate) fn leads(&self) -> bool {
+    pub(crate) fn is_leader(&self) -> bool {
         self.role == Role::Leader
     }
 
@@ -218,7 +218,7 @@ impl<O: Instrumentation> Peer<O> {
 
     /// The timers that run in the current role.
     pub(crate) fn timer_mode(&self) -> TimerMode {
-        if !self.leads() {
+        if !self.is_leader() {
             TimerMode::Election
         } else if self.needs_quorum_check() || self.transfer.is_some() {
             TimerMode::HeartbeatAndQuorum
@@ -230,7 +230,7 @@ impl<O: Instrumentation> Peer<O> {
     /// Advances the timers and handles any that expire.
     pub(crate) fn advance(&mut self, ticks: u32) {
         let fired = self.timer.advance(ticks, self.timer_mode());
-        if !self.leads() {
+        if !self.is_leader() {
             if fired.election {
                 let ticks = self.timer.timeout();
                 self.campaign(RoleReason::ElectionTimeout { ticks });
@@ -240,11 +240,11 @@ impl<O: Instrumentation> Peer<O> {
         if fired.election && self.needs_quorum_check() {
             self.step_down_without_quorum();
         }
-        if fired.election && rule!(self.instrumentation, ends_transfer(fired.election)) {
+        if fired.election && rule!(self.instrumentation, should_abort_transfer(fired.election)) {
             self.end_transfer(TransferEnd::TimedOut);
         }
-        if fired.heartbeat && self.leads() {
-            self.leave_joint_when_due();
+        if fired.heartbeat && self.is_leader() {
+            self.maybe_leave_joint();
             self.send_heartbeats();
         }
         self.transfer_if_disk_stalls(ticks);
@@ -259,11 +259,17 @@ impl<O: Instrumentation> Peer<O> {
     /// Queues a message with the current term, to be sent immediately or after the next disk write.
     /// `accepts` is true if the message grants a vote or acknowledges entries.
     pub(crate) fn send(&mut self, to: PeerId, body: MessageBody, accepts: bool) {
-        self.send_in(self.hard_state.term, to, body, accepts);
+        self.send_with_term(self.hard_state.term, to, body, accepts);
     }
 
     /// Like `send`, but with an explicit term. Pre-vote messages carry the next term.
-    pub(crate) fn send_in(&mut self, term: Term, to: PeerId, body: MessageBody, accepts: bool) {
+    pub(crate) fn send_with_term(
+        &mut self,
+        term: Term,
+        to: PeerId,
+        body: MessageBody,
+        accepts: bool,
+    ) {
         let kind = body.kind();
         let from = self.id;
         let message = Message {
@@ -281,7 +287,7 @@ impl<O: Instrumentation> Peer<O> {
                 durable: self.durable,
             })
         ) {
-            Release::AtOnce => self.outbox.push(message),
+            Release::Immediate => self.outbox.push(message),
             Release::AfterPersist => self.after_persist.push(message),
         }
     }
@@ -304,7 +310,7 @@ impl<O: Instrumentation> Peer<O> {
             }
             return Ok(());
         }
-        self.compare_terms(&message);
+        self.maybe_become_follower(&message);
         self.dispatch(message);
         Ok(())
     }
@@ -318,7 +324,7 @@ impl<O: Instrumentation> Peer<O> {
             }
             MessageBody::PreVoteResponse { granted, commit } => {
                 self.handle_pre_vote_response(from, term, granted);
-                self.commit_by_rejection(from, granted, commit);
+                self.commit_by_vote_rejection(from, granted, commit);
             }
             MessageBody::RequestVote { last, commit, .. } => {
                 self.commit_by_vote(from, commit);
@@ -326,7 +332,7 @@ impl<O: Instrumentation> Peer<O> {
             }
             MessageBody::RequestVoteResponse { granted, commit } => {
                 self.handle_vote(from, granted);
-                self.commit_by_rejection(from, granted, commit);
+                self.commit_by_vote_rejection(from, granted, commit);
             }
             MessageBody::Append {
                 prev,
@@ -342,15 +348,15 @@ impl<O: Instrumentation> Peer<O> {
             }
             MessageBody::Snapshot { snapshot } => self.handle_snapshot(from, snapshot),
             MessageBody::TimeoutNow => self.handle_timeout_now(),
-            MessageBody::TransferLeader { transferee } if self.leads() => {
+            MessageBody::TransferLeader { transferee } if self.is_leader() => {
                 // As in TinyKV, ignore an invalid transfer request.
                 let _ = self.transfer_to(transferee);
             }
-            MessageBody::ReadIndex { id } if self.leads() => {
+            MessageBody::ReadIndex { id } if self.is_leader() => {
                 // Drop the read if too many are pending. The follower will retry.
                 let _ = self.start_leader_read(from, id);
             }
-            MessageBody::ReadIndexResponse { id, index } => self.reads.answer(id, index),
+            MessageBody::ReadIndexResponse { id, index } => self.reads.confirm(id, index),
             MessageBody::TransferLeader { .. } | MessageBody::ReadIndex { .. } => {}
         }
     }
@@ -362,23 +368,26 @@ impl<O: Instrumentation> Peer<O> {
             MessageBody::PreVote { last, .. } => (last, false, true),
             _ => return false,
         };
-        let is_free = self.hard_state.vote.is_none() && self.leader.is_none();
-        if message.term == self.term() && !is_free {
+        let can_vote = self.hard_state.vote.is_none() && self.leader.is_none();
+        if message.term == self.term() && !can_vote {
             // The peer has already voted or knows the leader in this term, so the normal voting
             // rules apply.
             return false;
         }
-        let in_lease = rule!(self.instrumentation, in_lease(&self.vote_lease(transfer)));
+        let in_lease = rule!(
+            self.instrumentation,
+            in_lease(&self.vote_lease_check(transfer))
+        );
         if in_lease {
             let leader = self.leader;
-            let verdict = VoteVerdict::LeaderLives { leader };
+            let verdict = VoteVerdict::LeaderActive { leader };
             self.report_vote(message.from, message.term, last, verdict, pre_vote);
         }
         in_lease
     }
 
     /// Collects the conditions that can make this peer ignore a vote request.
-    pub(crate) fn vote_lease(&self, transfer: bool) -> VoteLeaseCheck {
+    pub(crate) fn vote_lease_check(&self, transfer: bool) -> VoteLeaseCheck {
         VoteLeaseCheck {
             transfer,
             check_quorum: self.config.check_quorum,
@@ -390,7 +399,7 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Becomes a follower on a message with a higher term, or on a message from the leader of the
     /// current term (paper, sections 5.1 and 5.2).
-    fn compare_terms(&mut self, message: &Message) {
+    fn maybe_become_follower(&mut self, message: &Message) {
         // Pre-vote requests and granted pre-votes carry a term that has not started yet.
         if let MessageBody::PreVote { .. } | MessageBody::PreVoteResponse { granted: true, .. } =
             message.body
@@ -401,26 +410,26 @@ impl<O: Instrumentation> Peer<O> {
         if message.term > self.term() {
             self.become_follower(message.term, leader, RoleReason::HigherTerm);
         } else if leader.is_some() && (self.role != Role::Follower || self.leader != leader) {
-            self.become_follower(message.term, leader, RoleReason::LeaderHeard);
+            self.become_follower(message.term, leader, RoleReason::LeaderContact);
         }
     }
 
     fn reject_vote(&mut self, message: &Message) {
-        let (granted, commit) = (false, self.committed());
-        let answer = if message.body.kind() == MessageKind::PreVote {
+        let (granted, commit) = (false, self.commit_position());
+        let response = if message.body.kind() == MessageKind::PreVote {
             MessageBody::PreVoteResponse { granted, commit }
         } else {
             MessageBody::RequestVoteResponse { granted, commit }
         };
-        self.send(message.from, answer, false);
+        self.send(message.from, response, false);
     }
 
     fn respond_to_stale(&mut self, message: &Message) {
-        if !rule!(self.instrumentation, answers_stale(message.body.kind())) {
+        if !rule!(self.instrumentation, responds_to_stale(message.body.kind())) {
             return;
         }
         let (from, term, own) = (message.from, message.term, self.term());
-        let answer = match message.body {
+        let response = match message.body {
             MessageBody::RequestVote { last, .. } => {
                 self.report_vote(from, term, last, VoteVerdict::StaleTerm { own }, false);
                 return self.reject_vote(message);
@@ -450,7 +459,7 @@ impl<O: Instrumentation> Peer<O> {
             | MessageBody::ReadIndex { .. }
             | MessageBody::ReadIndexResponse { .. } => return,
         };
-        self.send(from, answer, false);
+        self.send(from, response, false);
     }
 
     /// Enters `term`, which must not be lower than the current term. On a term change, messages
@@ -501,7 +510,7 @@ impl<O: Instrumentation> Peer<O> {
             self.durable = write.hard_state;
             to = to.max(rule!(
                 self.instrumentation,
-                durable(write.written, write.intact)
+                durable_index(write.written, write.intact)
             ));
         }
         let advanced = self.log.persist(to);

@@ -30,7 +30,7 @@ pub enum ProgressState {
 }
 
 /// The maximum retransmission interval, in heartbeat responses.
-const RETRANSMIT_INTERVAL_MAX: u32 = 8;
+const MAX_RETRANSMIT_INTERVAL: u32 = 8;
 
 /// Retransmission timer for data that a follower appears to be missing.
 ///
@@ -38,44 +38,44 @@ const RETRANSMIT_INTERVAL_MAX: u32 = 8;
 /// it would congest the link. Each retransmission therefore doubles the interval, as in TCP (RFC
 /// 6298). Progress without a retransmission resets the interval from the measured delay.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
-struct RepairTimer {
+struct RetransmitTimer {
     /// Heartbeat responses since the last retransmission or the follower's last progress.
     waited: u32,
     /// The leader retransmits when `waited` reaches this value.
     interval: u32,
     /// Whether the leader has retransmitted since the follower last made progress.
-    is_repeated: bool,
+    is_retransmitted: bool,
 }
 
-impl Default for RepairTimer {
+impl Default for RetransmitTimer {
     fn default() -> Self {
         Self {
             waited: 0,
             interval: 1,
-            is_repeated: false,
+            is_retransmitted: false,
         }
     }
 }
 
-impl RepairTimer {
+impl RetransmitTimer {
     /// Counts a heartbeat response. Returns `true` if a retransmission is due.
     fn is_due(&mut self) -> bool {
         self.waited += 1;
         let is_due = self.waited >= self.interval;
         if is_due {
             self.waited = 0;
-            self.interval = RETRANSMIT_INTERVAL_MAX.min(2 * self.interval);
-            self.is_repeated = true;
+            self.interval = MAX_RETRANSMIT_INTERVAL.min(2 * self.interval);
+            self.is_retransmitted = true;
         }
         is_due
     }
 
     /// Stops the timer because the follower made progress or is up to date.
     fn stop(&mut self) {
-        if !self.is_repeated {
-            self.interval = RETRANSMIT_INTERVAL_MAX.min(2 * self.waited + 1);
+        if !self.is_retransmitted {
+            self.interval = MAX_RETRANSMIT_INTERVAL.min(2 * self.waited + 1);
         }
-        (self.waited, self.is_repeated) = (0, false);
+        (self.waited, self.is_retransmitted) = (0, false);
     }
 }
 
@@ -95,14 +95,14 @@ pub struct Progress {
     in_flight: VecDeque<(LogIndex, usize)>,
     in_flight_bytes: usize,
     /// Whether the current probe was sent before.
-    is_repeated: bool,
+    is_retransmitted: bool,
     /// Whether there are new entries or a new commit index to send.
     append_requested: bool,
     /// Allows one empty append even though the window is full. If the in-flight appends were lost,
     /// the follower rejects it, which makes the leader resend them.
     may_send_empty: bool,
     /// Decides when to retransmit an append that may be lost.
-    repair: RepairTimer,
+    retransmit: RetransmitTimer,
     /// Whether the follower has responded since the last quorum check.
     recently_active: bool,
     /// Heartbeats left to wait for a forced snapshot to become possible. Zero if the snapshot is
@@ -111,7 +111,7 @@ pub struct Progress {
     /// The last index sent before the newest heartbeat, and the leader's commit index at that time.
     sent_before_heartbeat: Option<(LogIndex, LogIndex)>,
     /// The latest heartbeat round that the follower acknowledged.
-    pub(crate) answered_round: u64,
+    pub(crate) acked_round: u64,
     /// The voter sets that contain the follower.
     pub(crate) voter_sets: VoterSets,
 }
@@ -125,14 +125,14 @@ impl Progress {
             state: ProgressState::Probe { waiting: false },
             in_flight: VecDeque::new(),
             in_flight_bytes: 0,
-            is_repeated: false,
+            is_retransmitted: false,
             append_requested: true,
             may_send_empty: false,
-            repair: RepairTimer::default(),
+            retransmit: RetransmitTimer::default(),
             recently_active: true,
             forced_heartbeats_left: 0,
             sent_before_heartbeat: None,
-            answered_round: 0,
+            acked_round: 0,
             voter_sets,
         }
     }
@@ -148,6 +148,7 @@ impl Progress {
         self.matched
     }
 
+    /// The index of the next entry to send. Always greater than [`Progress::matched`].
     #[must_use]
     pub fn next(&self) -> LogIndex {
         self.next
@@ -223,13 +224,13 @@ impl Progress {
     }
 
     /// Records a sent append. `end` is its last index, or `None` if it was empty.
-    pub(crate) fn sent(&mut self, end: Option<LogIndex>, bytes: usize) {
+    pub(crate) fn on_append_sent(&mut self, end: Option<LogIndex>, bytes: usize) {
         self.append_requested = false;
         self.may_send_empty = false;
         match (&mut self.state, end) {
             (ProgressState::Probe { waiting }, _) => {
                 *waiting = true;
-                self.is_repeated = true;
+                self.is_retransmitted = true;
             }
             (ProgressState::Replicate, Some(end)) => {
                 self.in_flight.push_back((end, bytes));
@@ -248,7 +249,7 @@ impl Progress {
         }
         let advanced = index > self.matched;
         if advanced {
-            self.repair.stop();
+            self.retransmit.stop();
         }
         self.matched = index;
         let unsent = self.next;
@@ -264,12 +265,12 @@ impl Progress {
                 // they continue only after the follower acknowledges that snapshot's last index.
                 let awaited = last.unwrap_or(unsent);
                 let is_forced = self.forced_heartbeats_left > 0;
-                let enough = if is_forced {
+                let required = if is_forced {
                     awaited
                 } else {
                     awaited.min(truncated)
                 };
-                if index >= enough {
+                if index >= required {
                     self.replicate_from(index);
                 }
             }
@@ -281,7 +282,7 @@ impl Progress {
     fn replicate_from(&mut self, index: LogIndex) {
         self.state = ProgressState::Replicate;
         self.next = index.next();
-        self.repair = RepairTimer::default();
+        self.retransmit = RetransmitTimer::default();
     }
 
     /// Whether a rejection is still relevant. `refused` is the `prev` index of the rejected append.
@@ -296,26 +297,26 @@ impl Progress {
 
     /// Probes from `next` after a rejection. Returns `false` if `next` did not decrease. The same
     /// append would then be rejected again, so the next probe waits for a heartbeat response.
-    pub(crate) fn back_up(&mut self, refused: LogIndex, next: LogIndex) -> bool {
+    pub(crate) fn probe_after_rejection(&mut self, refused: LogIndex, next: LogIndex) -> bool {
         let has_moved = next <= refused;
-        self.probe(next, !has_moved);
+        self.become_probe(next, !has_moved);
         has_moved
     }
 
-    fn probe(&mut self, next: LogIndex, waiting: bool) {
+    fn become_probe(&mut self, next: LogIndex, waiting: bool) {
         self.next = next;
         self.in_flight.clear();
         self.in_flight_bytes = 0;
         self.state = ProgressState::Probe { waiting };
-        self.is_repeated = false;
+        self.is_retransmitted = false;
         self.append_requested = true;
         self.may_send_empty = false;
-        self.repair = RepairTimer::default();
+        self.retransmit = RetransmitTimer::default();
     }
 
     /// Enters the snapshot state because the follower needs compacted entries.
-    pub(crate) fn needs_snapshot(&mut self) {
-        self.probe(self.next, false);
+    pub(crate) fn become_snapshot(&mut self) {
+        self.become_probe(self.next, false);
         self.append_requested = false;
         self.forced_heartbeats_left = 0;
         self.state = ProgressState::Snapshot { last: None };
@@ -325,7 +326,7 @@ impl Progress {
     /// because a follower ignores a snapshot of entries it already has.
     pub(crate) fn force_snapshot_after(&mut self, last: LogIndex) {
         self.next = last.next();
-        self.needs_snapshot();
+        self.become_snapshot();
         self.forced_heartbeats_left = FORCED_SNAPSHOT_HEARTBEATS;
     }
 
@@ -337,14 +338,14 @@ impl Progress {
 
     /// Counts a heartbeat spent waiting for a forced snapshot. Returns `false` once the wait times
     /// out.
-    pub(crate) fn keep_waiting(&mut self) -> bool {
+    pub(crate) fn tick_forced_snapshot(&mut self) -> bool {
         self.forced_heartbeats_left = self.forced_heartbeats_left.saturating_sub(1);
         self.forced_heartbeats_left > 0
     }
 
     /// Records that a snapshot up to `last` was sent. Nothing else is sent until it has arrived or
     /// is lost (pitfall X12).
-    pub(crate) fn snapshot_sent(&mut self, last: LogIndex) {
+    pub(crate) fn on_snapshot_sent(&mut self, last: LogIndex) {
         self.state = ProgressState::Snapshot { last: Some(last) };
         self.next = last.max(self.matched).next();
     }
@@ -357,12 +358,12 @@ impl Progress {
             let after = last
                 .filter(|_| arrived)
                 .map_or(LogIndex::ZERO, LogIndex::next);
-            self.probe(after.max(self.matched.next()), true);
+            self.become_probe(after.max(self.matched.next()), true);
         }
     }
 
     /// Records the last index sent and the commit index at the time of a heartbeat.
-    pub(crate) fn heartbeat_sent(&mut self, commit: LogIndex) {
+    pub(crate) fn on_heartbeat_sent(&mut self, commit: LogIndex) {
         self.sent_before_heartbeat = Some((self.next.prev(), commit));
     }
 
@@ -370,7 +371,7 @@ impl Progress {
     /// responds to a heartbeat. If it has not, a message was lost and the leader retransmits.
     /// Appends sent after the heartbeat may still be in flight, so they are excluded. Outside the
     /// replicate state, the leader's current values are used.
-    pub(crate) fn expected_in_response(
+    pub(crate) fn expected_follower_indexes(
         &self,
         last: LogIndex,
         commit: LogIndex,
@@ -385,9 +386,9 @@ impl Progress {
     /// follower is behind.
     pub(crate) fn may_retransmit(&mut self, is_needed: bool) -> bool {
         if is_needed {
-            self.repair.is_due()
+            self.retransmit.is_due()
         } else {
-            self.repair.stop();
+            self.retransmit.stop();
             true
         }
     }
@@ -407,13 +408,13 @@ impl Progress {
         self.may_send_empty && !self.may_send(limits)
     }
 
-    pub(crate) const fn is_probed(&self) -> bool {
+    pub(crate) const fn is_probing(&self) -> bool {
         matches!(self.state, ProgressState::Probe { .. })
     }
 
     /// Whether the next append repeats an earlier probe.
     pub(crate) const fn is_probe_retransmitted(&self) -> bool {
-        self.is_probed() && self.is_repeated
+        self.is_probing() && self.is_retransmitted
     }
 }
 
@@ -444,10 +445,10 @@ mod tests {
     fn probe_sends_one_append_at_a_time() {
         let mut progress = progress(5);
         assert!(progress.is_due(&limits()));
-        progress.sent(Some(at(7)), 1);
+        progress.on_append_sent(Some(at(7)), 1);
         progress.request_append();
         assert!(!progress.is_due(&limits()));
-        assert_eq!(progress.next(), at(5), "a probe does not run ahead");
+        assert_eq!(progress.next(), at(5), "a probe must not advance next");
         progress.on_heartbeat_response(&limits());
         assert!(progress.is_due(&limits()));
     }
@@ -458,7 +459,7 @@ mod tests {
         assert!(progress.acknowledge(at(1), at(0)));
         for index in 2..2 + limits().in_flight_appends as u64 {
             assert!(progress.may_send(&limits()));
-            progress.sent(Some(at(index)), 1);
+            progress.on_append_sent(Some(at(index)), 1);
             assert_eq!(progress.next(), at(index + 1));
         }
         assert!(!progress.may_send(&limits()));
@@ -471,15 +472,18 @@ mod tests {
         let mut progress = progress(1);
         progress.acknowledge(at(1), at(0));
         for index in 2..2 + limits().in_flight_appends as u64 {
-            progress.sent(Some(at(index)), 1);
+            progress.on_append_sent(Some(at(index)), 1);
         }
         progress.request_append();
         assert!(!progress.is_due(&limits()));
         progress.on_heartbeat_response(&limits());
         assert!(progress.is_due(&limits()) && progress.must_send_empty(&limits()));
-        progress.sent(None, 0);
+        progress.on_append_sent(None, 0);
         progress.request_append();
-        assert!(!progress.is_due(&limits()), "one for each response");
+        assert!(
+            !progress.is_due(&limits()),
+            "only one empty append per response"
+        );
         assert_eq!(progress.in_flight(), limits().in_flight_appends);
     }
 
@@ -487,9 +491,9 @@ mod tests {
     fn window_is_limited_by_bytes() {
         let mut progress = progress(1);
         progress.acknowledge(at(1), at(0));
-        progress.sent(Some(at(2)), 999);
+        progress.on_append_sent(Some(at(2)), 999);
         assert!(progress.may_send(&limits()));
-        progress.sent(Some(at(3)), 1);
+        progress.on_append_sent(Some(at(3)), 1);
         assert!(!progress.may_send(&limits()));
         progress.acknowledge(at(2), at(0));
         assert_eq!(progress.in_flight_bytes(), 1);
@@ -499,8 +503,8 @@ mod tests {
     #[test]
     fn replication_pauses_while_snapshot_is_in_flight() {
         let mut progress = progress(3);
-        progress.needs_snapshot();
-        progress.snapshot_sent(at(9));
+        progress.become_snapshot();
+        progress.on_snapshot_sent(at(9));
         progress.request_append();
         progress.on_heartbeat_response(&limits());
         assert!(!progress.is_due(&limits()));
@@ -508,7 +512,7 @@ mod tests {
         assert_eq!(
             progress.kind(),
             ProgressKind::Snapshot,
-            "it has not arrived"
+            "the snapshot is still in flight"
         );
         progress.acknowledge(at(9), at(9));
         assert_eq!(progress.kind(), ProgressKind::Replicate);
@@ -518,7 +522,7 @@ mod tests {
     #[test]
     fn failed_snapshot_probes_after_heartbeat_response() {
         let mut progress = progress(3);
-        progress.needs_snapshot();
+        progress.become_snapshot();
         progress.end_snapshot(false);
         assert!(!progress.is_due(&limits()));
         progress.on_heartbeat_response(&limits());
@@ -548,9 +552,9 @@ mod tests {
     fn rejection_clears_window() {
         let mut progress = progress(1);
         progress.acknowledge(at(1), at(0));
-        progress.sent(Some(at(2)), 1);
-        progress.sent(Some(at(3)), 1);
-        assert!(progress.back_up(at(2), at(2)));
+        progress.on_append_sent(Some(at(2)), 1);
+        progress.on_append_sent(Some(at(3)), 1);
+        assert!(progress.probe_after_rejection(at(2), at(2)));
         assert_eq!((progress.in_flight(), progress.next()), (0, at(2)));
         assert!(progress.is_due(&limits()));
     }
@@ -558,8 +562,8 @@ mod tests {
     #[test]
     fn probe_pauses_when_next_index_cannot_decrease() {
         let mut progress = progress(6);
-        progress.sent(None, 0);
-        assert!(!progress.back_up(at(5), at(6)));
+        progress.on_append_sent(None, 0);
+        assert!(!progress.probe_after_rejection(at(5), at(6)));
         assert!(!progress.is_due(&limits()));
         progress.on_heartbeat_response(&limits());
         assert!(progress.is_due(&limits()));

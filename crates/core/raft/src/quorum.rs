@@ -21,10 +21,10 @@ pub const fn majority(voters: usize) -> usize {
 /// use types::raft::LogIndex;
 /// // Two of three voters have the entries up to 7.
 /// let mut matched = [7, 3, 9].map(LogIndex::new);
-/// assert_eq!(raft::quorum::reached(&mut matched), LogIndex::new(7));
+/// assert_eq!(raft::quorum::quorum_index(&mut matched), LogIndex::new(7));
 /// ```
 #[must_use]
-pub fn reached<T: Copy + Ord + Default>(values: &mut [T]) -> T {
+pub fn quorum_index<T: Copy + Ord + Default>(values: &mut [T]) -> T {
     sort::by(values, |a, b| b.cmp(a));
     values
         .get(majority(values.len()) - 1)
@@ -35,10 +35,11 @@ pub fn reached<T: Copy + Ord + Default>(values: &mut [T]) -> T {
 /// Combines the results of both voter sets by taking the lower one (paper, section 6: "agreement
 /// requires separate majorities from both").
 #[must_use]
-pub fn jointly_reached<T: Ord>(incoming: T, outgoing: T) -> T {
+pub fn joint_quorum_index<T: Ord>(incoming: T, outgoing: T) -> T {
     incoming.min(outgoing)
 }
 
+/// The result of an election, given the votes so far (paper, section 5.2).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum VoteResult {
     Won,
@@ -91,6 +92,7 @@ impl Half {
         }
     }
 
+    /// Whether a majority of this voter set has the entry.
     #[must_use]
     pub fn is_reached(&self) -> bool {
         self.have.len() >= self.needed

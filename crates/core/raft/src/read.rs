@@ -33,7 +33,7 @@ struct WaitingRead {
 
 /// Maximum number of heartbeat rounds tracked for leases. Older rounds are dropped even if they
 /// have not been acknowledged.
-const TRACKED_ROUNDS_MAX: usize = 64;
+const MAX_TRACKED_ROUNDS: usize = 64;
 
 /// A peer's pending reads and lease state.
 #[derive(Debug, Clone, Default, Serialize)]
@@ -45,25 +45,25 @@ pub(crate) struct Reads {
     /// Reads waiting for a heartbeat round, ordered by round.
     waiting: VecDeque<WaitingRead>,
     /// Reads received before the leader committed an entry in its term.
-    early: Vec<(PeerId, ReadId)>,
+    deferred: Vec<(PeerId, ReadId)>,
     lease_until_us: Option<u64>,
-    is_lease_given_up: bool,
+    is_lease_released: bool,
     /// Confirmed reads to return to the host.
-    answers: Vec<ReadState>,
+    confirmed: Vec<ReadState>,
 }
 
 impl Reads {
     /// Drops pending reads and the lease on a leadership change. Confirmed reads are kept.
     pub(crate) fn reset(&mut self) {
-        let answers = std::mem::take(&mut self.answers);
+        let confirmed = std::mem::take(&mut self.confirmed);
         *self = Self {
-            answers,
+            confirmed,
             ..Self::default()
         };
     }
 
     pub(crate) fn release_lease(&mut self) {
-        self.is_lease_given_up = true;
+        self.is_lease_released = true;
         self.lease_until_us = None;
     }
 
@@ -74,16 +74,16 @@ impl Reads {
         self.sent_us.clear();
     }
 
-    pub(crate) fn answer(&mut self, id: ReadId, index: LogIndex) {
-        self.answers.push(ReadState { id, index });
+    pub(crate) fn confirm(&mut self, id: ReadId, index: LogIndex) {
+        self.confirmed.push(ReadState { id, index });
     }
 
     pub(crate) fn has_confirmed(&self) -> bool {
-        !self.answers.is_empty()
+        !self.confirmed.is_empty()
     }
 
     pub(crate) fn take_confirmed(&mut self, out: &mut Vec<ReadState>) {
-        crate::node::move_all(&mut self.answers, out);
+        crate::node::move_into(&mut self.confirmed, out);
     }
 
     /// Whether a read is waiting for a round that has not been sent yet.
@@ -99,14 +99,14 @@ impl Reads {
     }
 
     pub(crate) fn count(&self) -> usize {
-        self.waiting.len() + self.early.len()
+        self.waiting.len() + self.deferred.len()
     }
 }
 
 impl<O: Instrumentation> Peer<O> {
     /// Starts a read requested by the host.
     pub(crate) fn read_index(&mut self, id: ReadId) -> Result<(), ReadError> {
-        if self.leads() {
+        if self.is_leader() {
             return self.start_leader_read(self.id, id);
         }
         let leader = self.leader.ok_or(ReadError::NoLeader)?;
@@ -132,24 +132,24 @@ impl<O: Instrumentation> Peer<O> {
         });
         if rule!(
             self.instrumentation,
-            may_answer_reads(self.commit_term(), self.term())
+            may_serve_reads(self.commit_term(), self.term())
         ) {
             self.start_read(from, id);
         } else {
-            self.reads.early.push((from, id));
+            self.reads.deferred.push((from, id));
         }
         Ok(())
     }
 
     /// Starts the reads that were deferred until an entry was committed in the current term.
     pub(crate) fn start_deferred_reads(&mut self) {
-        if !self.reads.early.is_empty()
+        if !self.reads.deferred.is_empty()
             && rule!(
                 self.instrumentation,
-                may_answer_reads(self.commit_term(), self.term())
+                may_serve_reads(self.commit_term(), self.term())
             )
         {
-            for (from, id) in std::mem::take(&mut self.reads.early) {
+            for (from, id) in std::mem::take(&mut self.reads.deferred) {
                 self.start_read(from, id);
             }
         }
@@ -164,7 +164,7 @@ impl<O: Instrumentation> Peer<O> {
                 .config
                 .lease
                 .map_or(0, |lease| lease.refusal_us - lease.duration_us),
-            is_given_up: self.reads.is_lease_given_up,
+            is_given_up: self.reads.is_lease_released,
         };
         if self.config.lease.is_some() && rule!(self.instrumentation, holds_lease(&check)) {
             let evidence = ReadEvidence::Lease {
@@ -173,7 +173,7 @@ impl<O: Instrumentation> Peer<O> {
             };
             self.confirm_read(from, id, index, |_| evidence);
         } else {
-            let round = rule!(self.instrumentation, read_waits_for(self.reads.round));
+            let round = rule!(self.instrumentation, required_read_round(self.reads.round));
             self.reads.waiting.push_back(WaitingRead {
                 from,
                 id,
@@ -198,7 +198,7 @@ impl<O: Instrumentation> Peer<O> {
             evidence: evidence(peer),
         });
         if from == self.id {
-            self.reads.answer(id, index);
+            self.reads.confirm(id, index);
         } else {
             self.send(from, MessageBody::ReadIndexResponse { id, index }, false);
         }
@@ -213,7 +213,7 @@ impl<O: Instrumentation> Peer<O> {
         if self.config.lease.is_some() {
             let sent = (self.reads.round, self.clock_us);
             self.reads.sent_us.push_back(sent);
-            if self.reads.sent_us.len() > TRACKED_ROUNDS_MAX {
+            if self.reads.sent_us.len() > MAX_TRACKED_ROUNDS {
                 self.reads.sent_us.pop_front();
             }
         }
@@ -225,10 +225,10 @@ impl<O: Instrumentation> Peer<O> {
         if !self.reads.needs_round_numbers(self.config.lease) {
             return;
         }
-        // `quorum_of` operates on log indexes, so wrap the round number in one.
+        // `quorum_value` operates on log indexes, so wrap the round number in one.
         let own = LogIndex::new(self.reads.round);
         let answered = self
-            .quorum_of(own, |follower| LogIndex::new(follower.answered_round))
+            .quorum_value(own, |follower| LogIndex::new(follower.acked_round))
             .get();
         if let Some(lease) = self.config.lease {
             self.extend_lease(answered, lease);
@@ -240,27 +240,27 @@ impl<O: Instrumentation> Peer<O> {
             self.reads.waiting.pop_front();
             self.confirm_read(read.from, read.id, read.index, |peer| ReadEvidence::Round {
                 needed: read.round,
-                answered: peer.by_voter(peer.reads.round, |follower| follower.answered_round),
+                answered: peer.values_by_voter(peer.reads.round, |follower| follower.acked_round),
             });
         }
     }
 
-    fn extend_lease(&mut self, answered: u64, lease: Lease) {
+    fn extend_lease(&mut self, acked: u64, lease: Lease) {
         let mut sent_us = None;
         while let Some((_, sent)) = self
             .reads
             .sent_us
-            .pop_front_if(|(round, _)| *round <= answered)
+            .pop_front_if(|(round, _)| *round <= acked)
         {
             sent_us = Some(sent);
         }
-        if let Some(sent) = sent_us.filter(|_| !self.reads.is_lease_given_up) {
+        if let Some(sent) = sent_us.filter(|_| !self.reads.is_lease_released) {
             self.reads.lease_until_us = Some(sent.saturating_add(lease.duration_us));
         }
     }
 
     /// The lease expiry time, in microseconds on the local clock, or `None` if there is no lease.
     pub(crate) fn lease_until_us(&self) -> Option<u64> {
-        self.reads.lease_until_us.filter(|_| self.leads())
+        self.reads.lease_until_us.filter(|_| self.is_leader())
     }
 }

@@ -12,7 +12,7 @@ use crate::instrumentation::Instrumentation;
 use crate::peer::Peer;
 use crate::progress::{Progress, ProgressState};
 use crate::rules::{
-    CommitCheck, CommitVerdict, PrevCheck, PrevVerdict, Refusal, RepairCheck, Splice, SpliceCheck,
+    CommitCheck, CommitVerdict, PrevCheck, PrevVerdict, Rejection, RepairCheck, Splice, SpliceCheck,
 };
 
 // Leader side.
@@ -27,7 +27,7 @@ const RETRANSMITTED_PROBE_BYTES: usize = 256;
 impl<O: Instrumentation> Peer<O> {
     /// Returns an error if this peer cannot currently accept proposals.
     pub(crate) fn check_accepts_proposals(&self) -> Result<(), ProposeError> {
-        if !self.leads() {
+        if !self.is_leader() {
             let leader = self.leader;
             return Err(ProposeError::NotLeader { leader });
         }
@@ -57,14 +57,14 @@ impl<O: Instrumentation> Peer<O> {
             }
         }
         self.uncommitted_bytes = bytes;
-        Ok(self.append_own(EntryKind::Normal, data))
+        Ok(self.append_as_leader(EntryKind::Normal, data))
     }
 
     /// Appends a no-op entry if the log has no entry from the current term.
     pub(crate) fn propose_no_op(&mut self) -> Result<(), ProposeError> {
         self.check_accepts_proposals()?;
         if self.log.last().term < self.hard_state.term {
-            self.append_own(EntryKind::NoOp, Bytes::new());
+            self.append_as_leader(EntryKind::NoOp, Bytes::new());
         }
         Ok(())
     }
@@ -76,7 +76,7 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     /// Appends an entry in the current term and schedules its replication.
-    pub(crate) fn append_own(&mut self, kind: EntryKind, data: Bytes) -> LogPosition {
+    pub(crate) fn append_as_leader(&mut self, kind: EntryKind, data: Bytes) -> LogPosition {
         let position = self.log.push_new(self.hard_state.term, kind, data);
         self.report_appended(position.index);
         self.request_appends();
@@ -101,8 +101,11 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     /// Does nothing unless a bug is injected: a leader that has stepped down must not send entries.
-    pub(crate) fn send_after_stepping_down(&mut self, led: Term) {
-        if rule!(self.instrumentation, sends_entries(led, self.term())) {
+    pub(crate) fn send_after_stepping_down(&mut self, leader_term: Term) {
+        if rule!(
+            self.instrumentation,
+            may_send_entries(leader_term, self.term())
+        ) {
             for at in 0..self.followers.len() {
                 let follower = &self.followers[at];
                 let (id, next) = (follower.id(), follower.matched().next());
@@ -122,7 +125,7 @@ impl<O: Instrumentation> Peer<O> {
             return;
         };
         let (entries, bytes) = match with_entries {
-            true if follower.is_probed() => {
+            true if follower.is_probing() => {
                 self.entries_for_probe(next, follower.is_probe_retransmitted())
             }
             true => self.entries_to_send(next, self.config.limits.append_bytes),
@@ -141,7 +144,7 @@ impl<O: Instrumentation> Peer<O> {
         let last = self.log.last_index();
         let limits = &self.config.limits;
         let follower = &mut self.followers[at];
-        follower.sent(end, bytes);
+        follower.on_append_sent(end, bytes);
         if follower.next() <= last && follower.may_send(limits) {
             follower.request_append();
         }
@@ -154,19 +157,19 @@ impl<O: Instrumentation> Peer<O> {
             return (Entries::default(), 0);
         }
         let count = self.config.limits.append_entries;
-        self.log.within_limits(from, last, count, bytes)
+        self.log.slice_within_limits(from, last, count, bytes)
     }
 
     /// Returns the entries for a probe and their size. Empty if the first entry is too large.
-    fn entries_for_probe(&self, from: LogIndex, is_repeated: bool) -> (Entries, usize) {
-        let most = if is_repeated {
+    fn entries_for_probe(&self, from: LogIndex, is_retransmitted: bool) -> (Entries, usize) {
+        let max_bytes = if is_retransmitted {
             RETRANSMITTED_PROBE_BYTES
         } else {
             PROBE_BYTES
         };
-        let limit = self.config.limits.append_bytes.min(most);
+        let limit = self.config.limits.append_bytes.min(max_bytes);
         let (entries, bytes) = self.entries_to_send(from, limit);
-        if bytes <= most {
+        if bytes <= max_bytes {
             (entries, bytes)
         } else {
             (Entries::default(), 0)
@@ -175,9 +178,9 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Sends heartbeats, as empty appends if `heartbeat_as_append` is set.
     pub(crate) fn send_heartbeats(&mut self) {
-        self.end_stuck_snapshots();
+        self.abort_stalled_snapshots();
         if !self.config.heartbeat_as_append {
-            self.send_round();
+            self.send_heartbeat_round();
             return;
         }
         // Appends are delivered in order, so an empty append queued behind large entries or a
@@ -191,22 +194,22 @@ impl<O: Instrumentation> Peer<O> {
                     is_queued |= self.followers[at].in_flight_bytes() > PROBE_BYTES;
                 }
                 ProgressState::Snapshot { .. } => {
-                    self.request_snapshot_again(at);
+                    self.retry_snapshot_request(at);
                     is_queued = true;
                 }
             }
         }
         if is_queued || self.reads.needs_round_numbers(self.config.lease) {
-            self.send_round();
+            self.send_heartbeat_round();
         }
     }
 
     /// Sends a heartbeat round. The responses confirm leadership for pending reads.
-    pub(crate) fn send_round(&mut self) {
+    pub(crate) fn send_heartbeat_round(&mut self) {
         let round = self.next_round();
         for at in 0..self.followers.len() {
             let follower = &mut self.followers[at];
-            follower.heartbeat_sent(self.hard_state.commit);
+            follower.on_heartbeat_sent(self.hard_state.commit);
             let (to, matched) = (follower.id(), follower.matched());
             let commit = rule!(
                 self.instrumentation,
@@ -219,7 +222,7 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Handles the response to an append or a snapshot.
     pub(crate) fn handle_append_response(&mut self, from: PeerId, result: AppendResult) {
-        let Some(at) = self.follower(from) else {
+        let Some(at) = self.follower_index(from) else {
             return;
         };
         self.followers[at].mark_active();
@@ -246,7 +249,7 @@ impl<O: Instrumentation> Peer<O> {
                 self.advance_commit();
             }
             if self.transfer.is_some_and(|transfer| transfer.to == from) {
-                self.send_timeout_now_when_caught_up();
+                self.maybe_send_timeout_now();
             }
         }
     }
@@ -256,19 +259,19 @@ impl<O: Instrumentation> Peer<O> {
         if !self.followers[at].is_rejection_current(refused) {
             return;
         }
-        let agreeable = self
+        let possible_match = self
             .log
             .find_conflict_by_term(hint.index.min(refused.prev()), hint.term)
             .index;
         let next = rule!(
             self.instrumentation,
-            next_after_refusal(&Refusal {
+            next_after_rejection(&Rejection {
                 matched: self.followers[at].matched(),
                 refused,
-                agreeable,
+                possible_match,
             })
         );
-        self.followers[at].back_up(refused, next);
+        self.followers[at].probe_after_rejection(refused, next);
         self.report_progress(at);
     }
 
@@ -280,13 +283,13 @@ impl<O: Instrumentation> Peer<O> {
         follower_commit: LogIndex,
         round: u64,
     ) {
-        let Some(at) = self.follower(from) else {
+        let Some(at) = self.follower_index(from) else {
             return;
         };
         let follower = &mut self.followers[at];
         follower.mark_active();
         let (last, commit) =
-            follower.expected_in_response(self.log.last_index(), self.hard_state.commit);
+            follower.expected_follower_indexes(self.log.last_index(), self.hard_state.commit);
         let needs_repair = rule!(
             self.instrumentation,
             needs_repair(&RepairCheck {
@@ -302,14 +305,14 @@ impl<O: Instrumentation> Peer<O> {
                 follower.request_append();
             }
         }
-        self.request_snapshot_again(at);
-        if round > self.followers[at].answered_round {
-            self.followers[at].answered_round = round;
+        self.retry_snapshot_request(at);
+        if round > self.followers[at].acked_round {
+            self.followers[at].acked_round = round;
             self.confirm_rounds();
         }
     }
 
-    pub(crate) fn follower(&self, id: PeerId) -> Option<usize> {
+    pub(crate) fn follower_index(&self, id: PeerId) -> Option<usize> {
         self.followers.binary_search_by_key(&id, Progress::id).ok()
     }
 
@@ -318,9 +321,9 @@ impl<O: Instrumentation> Peer<O> {
     pub(crate) fn advance_commit(&mut self) {
         let own = rule!(
             self.instrumentation,
-            own_match(self.log.persisted(), self.log.last_index())
+            leader_match_index(self.log.persisted(), self.log.last_index())
         );
-        let reached = self.quorum_of(own, Progress::matched);
+        let reached = self.quorum_value(own, Progress::matched);
         let verdict = rule!(
             self.instrumentation,
             leader_commit(&CommitCheck {
@@ -333,10 +336,10 @@ impl<O: Instrumentation> Peer<O> {
         if let CommitVerdict::Advance { to } = verdict {
             self.hard_state.commit = to;
             self.report_commit(|peer| {
-                let matched = peer.by_voter(own, Progress::matched);
-                let has = |voter| matched.iter().any(|one| one.0 == voter && one.1 >= to);
+                let matched = peer.values_by_voter(own, Progress::matched);
+                let has_entry = |voter| matched.iter().any(|pair| pair.0 == voter && pair.1 >= to);
                 CommitEvidence::Quorum {
-                    joint: JointCount::of(peer.membership.state(), &has),
+                    joint: JointCount::new(peer.membership.state(), &has_entry),
                     matched,
                     term: peer.log.term(to).unwrap_or_default(),
                 }
@@ -348,12 +351,12 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Returns the highest value that a quorum has reached. `own` is this peer's value, and `value`
     /// returns a follower's.
-    pub(crate) fn quorum_of(
+    pub(crate) fn quorum_value(
         &mut self,
         own: LogIndex,
         value: impl Fn(&Progress) -> LogIndex,
     ) -> LogIndex {
-        let incoming = self.reached_in(
+        let incoming = self.majority_value(
             own,
             self.voter_sets.incoming,
             |f| f.voter_sets.incoming,
@@ -362,47 +365,54 @@ impl<O: Instrumentation> Peer<O> {
         if !self.membership.is_joint() {
             return incoming;
         }
-        let outgoing = self.reached_in(
+        let outgoing = self.majority_value(
             own,
             self.voter_sets.outgoing,
             |f| f.voter_sets.outgoing,
             &value,
         );
-        rule!(self.instrumentation, jointly_reached(incoming, outgoing))
+        rule!(self.instrumentation, joint_quorum_index(incoming, outgoing))
     }
 
-    fn reached_in(
+    fn majority_value(
         &mut self,
         own: LogIndex,
-        is_own: bool,
-        is_in: impl Fn(&Progress) -> bool,
+        includes_self: bool,
+        is_member: impl Fn(&Progress) -> bool,
         value: impl Fn(&Progress) -> LogIndex,
     ) -> LogIndex {
         self.scratch.clear();
-        if is_own {
+        if includes_self {
             self.scratch.push(own);
         }
-        let followers = self.followers.iter().filter(|follower| is_in(follower));
+        let followers = self.followers.iter().filter(|follower| is_member(follower));
         self.scratch.extend(followers.map(value));
-        rule!(self.instrumentation, reached(&mut self.scratch))
+        rule!(self.instrumentation, quorum_index(&mut self.scratch))
     }
 
     /// Returns each voter's value, sorted by ID, for inclusion in facts.
-    pub(crate) fn by_voter<T>(&self, own: T, value: impl Fn(&Progress) -> T) -> Vec<(PeerId, T)>
+    pub(crate) fn values_by_voter<T>(
+        &self,
+        own: T,
+        value: impl Fn(&Progress) -> T,
+    ) -> Vec<(PeerId, T)>
     where
         T: Copy + Default,
     {
-        let of = |voter| {
+        let value_of = |voter| {
             if voter == self.id {
                 own
             } else {
-                self.follower(voter)
+                self.follower_index(voter)
                     .map(|at| value(&self.followers[at]))
                     .unwrap_or_default()
             }
         };
         let voters = self.membership.voters();
-        voters.into_iter().map(|voter| (voter, of(voter))).collect()
+        voters
+            .into_iter()
+            .map(|voter| (voter, value_of(voter)))
+            .collect()
     }
 }
 
@@ -429,12 +439,12 @@ impl<O: Instrumentation> Peer<O> {
         let result = match verdict {
             PrevVerdict::Matches => {
                 let end = prev.index.plus(entries.len() as u64);
-                self.take_entries(prev, end, entries);
-                self.follow_commit(leader_commit, end);
+                self.append_received_entries(prev, end, entries);
+                self.update_follower_commit(leader_commit, end);
                 AppendResult::Matched {
                     index: rule!(
                         self.instrumentation,
-                        acknowledged(end, self.log.last_index())
+                        acked_index(end, self.log.last_index())
                     ),
                 }
             }
@@ -462,7 +472,7 @@ impl<O: Instrumentation> Peer<O> {
         self.send(from, MessageBody::AppendResponse { result }, accepts);
     }
 
-    fn take_entries(&mut self, prev: LogPosition, end: LogIndex, entries: Entries) {
+    fn append_received_entries(&mut self, prev: LogPosition, end: LogIndex, entries: Entries) {
         let splice = rule!(
             self.instrumentation,
             splice(&SpliceCheck {
@@ -488,7 +498,7 @@ impl<O: Instrumentation> Peer<O> {
         self.report_appended(from);
     }
 
-    fn follow_commit(&mut self, leader_commit: LogIndex, end: LogIndex) {
+    fn update_follower_commit(&mut self, leader_commit: LogIndex, end: LogIndex) {
         let last = self.log.last_index();
         let to = rule!(
             self.instrumentation,
@@ -507,9 +517,9 @@ impl<O: Instrumentation> Peer<O> {
     /// log consistency check is needed.
     pub(crate) fn handle_heartbeat(&mut self, from: PeerId, commit: LogIndex, round: u64) {
         self.on_leader_contact();
-        self.follow_commit(commit, commit);
-        let answer = self.heartbeat_response(round);
-        self.send(from, answer, false);
+        self.update_follower_commit(commit, commit);
+        let response = self.heartbeat_response(round);
+        self.send(from, response, false);
     }
 
     pub(crate) fn heartbeat_response(&self, round: u64) -> MessageBody {

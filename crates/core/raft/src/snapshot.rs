@@ -18,7 +18,7 @@ use crate::rules::{SnapshotCheck, SnapshotVerdict};
 impl<O: Instrumentation> Peer<O> {
     /// Requests a snapshot from the host for follower `at`, whose next entry has been compacted.
     pub(crate) fn request_snapshot(&mut self, at: usize) {
-        self.followers[at].needs_snapshot();
+        self.followers[at].become_snapshot();
         let to = self.followers[at].id();
         self.report_progress(at);
         if !self.snapshots_wanted.contains(&to) {
@@ -32,35 +32,35 @@ impl<O: Instrumentation> Peer<O> {
         if self.check_accepts_proposals().is_err() {
             return;
         }
-        let at = self.follower(to);
-        let waits = |at: &usize| {
+        let at = self.follower_index(to);
+        let is_waiting = |at: &usize| {
             let state = self.followers[*at].state();
             matches!(state, ProgressState::Snapshot { .. })
         };
-        if let Some(at) = at.filter(|at| !waits(at)) {
+        if let Some(at) = at.filter(|at| !is_waiting(at)) {
             self.followers[at].force_snapshot_after(self.log.last_index());
             self.report_progress(at);
-            self.append_own(EntryKind::NoOp, Bytes::new());
+            self.append_as_leader(EntryKind::NoOp, Bytes::new());
         }
     }
 
     /// Repeats the snapshot request if the host has not provided one. A forced snapshot is not
     /// requested until its no-op entry is applied.
-    pub(crate) fn request_snapshot_again(&mut self, at: usize) {
+    pub(crate) fn retry_snapshot_request(&mut self, at: usize) {
         let follower = &self.followers[at];
-        let (to, is_of_use) = (follower.id(), follower.next() <= self.applied);
-        if follower.lacks_snapshot() && is_of_use && !self.snapshots_wanted.contains(&to) {
+        let (to, can_generate) = (follower.id(), follower.next() <= self.applied);
+        if follower.lacks_snapshot() && can_generate && !self.snapshots_wanted.contains(&to) {
             self.snapshots_wanted.push(to);
         }
     }
 
     /// Called on each heartbeat. Aborts any forced snapshot whose no-op entry was not committed and
     /// applied in time, so that normal replication resumes.
-    pub(crate) fn end_stuck_snapshots(&mut self) {
+    pub(crate) fn abort_stalled_snapshots(&mut self) {
         for at in 0..self.followers.len() {
             let follower = &mut self.followers[at];
-            let waits = follower.lacks_snapshot() && follower.next() > self.applied;
-            if waits && !follower.keep_waiting() {
+            let is_waiting = follower.lacks_snapshot() && follower.next() > self.applied;
+            if is_waiting && !follower.tick_forced_snapshot() {
                 let to = follower.id();
                 self.report_snapshot(to, false);
             }
@@ -72,7 +72,7 @@ impl<O: Instrumentation> Peer<O> {
         to: PeerId,
         snapshot: Snapshot,
     ) -> Result<(), SnapshotError> {
-        let at = self.follower(to);
+        let at = self.follower_index(to);
         let Some(at) = at.filter(|&at| self.followers[at].lacks_snapshot()) else {
             return Err(SnapshotError::NotWanted { to });
         };
@@ -81,9 +81,9 @@ impl<O: Instrumentation> Peer<O> {
             return Err(SnapshotError::TooOld { last, truncated });
         }
         if last.index > self.applied || self.log.term(last.index) != Some(last.term) {
-            return Err(SnapshotError::NotOurs { last });
+            return Err(SnapshotError::NotInLog { last });
         }
-        self.followers[at].snapshot_sent(last.index);
+        self.followers[at].on_snapshot_sent(last.index);
         self.snapshots_wanted.retain(|&other| other != to);
         self.report(|_| RaftFact::SnapshotSent { to, last });
         self.report_progress(at);
@@ -95,7 +95,7 @@ impl<O: Instrumentation> Peer<O> {
     /// Moves a follower out of the snapshot state. `arrived` is false if the snapshot was lost or
     /// could not be generated.
     pub(crate) fn report_snapshot(&mut self, to: PeerId, arrived: bool) {
-        if let Some(at) = self.follower(to) {
+        if let Some(at) = self.follower_index(to) {
             self.followers[at].end_snapshot(arrived);
             self.snapshots_wanted.retain(|&other| other != to);
             self.report_progress(at);
@@ -169,10 +169,10 @@ impl<O: Instrumentation> Peer<O> {
     /// Replaces the log and membership with the snapshot's. The snapshot covers all locally
     /// committed entries; uncommitted ones are discarded.
     fn restore(&mut self, snapshot: Box<Snapshot>) {
-        let equal = self.hard_state.commit;
+        let common_index = self.hard_state.commit;
         let (last, prefix_hash) = (snapshot.last, snapshot.prefix_hash);
-        self.writes.truncate_from(equal.next());
-        self.log.reset(last, prefix_hash, equal);
+        self.writes.truncate_from(common_index.next());
+        self.log.reset(last, prefix_hash, common_index);
         self.applying = last.index;
         self.report(|_| RaftFact::SnapshotRestored { last, prefix_hash });
         let own = self.membership.state();

@@ -27,7 +27,7 @@ pub(crate) struct Fired {
 /// sequence for a seed, so the generator must not change.
 #[derive(Debug, Clone, Serialize)]
 pub struct Timer {
-    random: Xoshiro256StarStar,
+    rng: Xoshiro256StarStar,
     election_ticks: u32,
     heartbeat_ticks: u32,
     elapsed: u32,
@@ -38,7 +38,7 @@ pub struct Timer {
 impl Timer {
     pub(crate) fn new(seed: u64, election_ticks: u32, heartbeat_ticks: u32) -> Self {
         let mut timer = Self {
-            random: Xoshiro256StarStar::seed_from_u64(seed),
+            rng: Xoshiro256StarStar::seed_from_u64(seed),
             election_ticks,
             heartbeat_ticks,
             elapsed: 0,
@@ -69,7 +69,7 @@ impl Timer {
     }
 
     /// The number of ticks until the next timer expires; at least 1.
-    pub(crate) fn to_deadline(&self, mode: TimerMode) -> u32 {
+    pub(crate) fn ticks_to_deadline(&self, mode: TimerMode) -> u32 {
         let heartbeat = self.heartbeat_ticks.saturating_sub(self.heartbeat_elapsed);
         let left = match mode {
             TimerMode::Election => self.timeout.saturating_sub(self.elapsed),
@@ -84,7 +84,7 @@ impl Timer {
     /// Advances the timers. An expired timer fires once and restarts from zero, even if `ticks`
     /// spans several periods.
     pub(crate) fn advance(&mut self, ticks: u32, mode: TimerMode) -> Fired {
-        let pass = |elapsed: &mut u32, limit: u32| {
+        let advance_timer = |elapsed: &mut u32, limit: u32| {
             *elapsed = elapsed.saturating_add(ticks);
             let due = *elapsed >= limit;
             if due {
@@ -95,16 +95,16 @@ impl Timer {
         let (elapsed, heartbeat) = (&mut self.elapsed, &mut self.heartbeat_elapsed);
         match mode {
             TimerMode::Election => Fired {
-                election: pass(elapsed, self.timeout),
+                election: advance_timer(elapsed, self.timeout),
                 heartbeat: false,
             },
             TimerMode::Heartbeat => Fired {
                 election: false,
-                heartbeat: pass(heartbeat, self.heartbeat_ticks),
+                heartbeat: advance_timer(heartbeat, self.heartbeat_ticks),
             },
             TimerMode::HeartbeatAndQuorum => Fired {
-                election: pass(elapsed, self.election_ticks),
-                heartbeat: pass(heartbeat, self.heartbeat_ticks),
+                election: advance_timer(elapsed, self.election_ticks),
+                heartbeat: advance_timer(heartbeat, self.heartbeat_ticks),
             },
         }
     }
@@ -116,7 +116,7 @@ impl Timer {
 
     /// Changes the timeouts. The election timeout is randomized again only if its minimum changed.
     /// Elapsed ticks are preserved.
-    pub(crate) fn set(&mut self, election_ticks: u32, heartbeat_ticks: u32) {
+    pub(crate) fn set_timing(&mut self, election_ticks: u32, heartbeat_ticks: u32) {
         self.heartbeat_ticks = heartbeat_ticks;
         if election_ticks != self.election_ticks {
             self.election_ticks = election_ticks;
@@ -140,11 +140,11 @@ impl Timer {
     /// rejection sampling to avoid bias (Lemire, "Fast Random Integer Generation in an Interval",
     /// 2019).
     fn random_below(&mut self, bound: u32) -> u32 {
-        let unfair = bound.wrapping_neg() % bound;
+        let threshold = bound.wrapping_neg() % bound;
         loop {
-            let product = u64::from(self.random.next_u32()) * u64::from(bound);
+            let product = u64::from(self.rng.next_u32()) * u64::from(bound);
             let (high, low) = ((product >> 32) as u32, product as u32);
-            if low >= unfair {
+            if low >= threshold {
                 return high;
             }
         }
@@ -165,7 +165,10 @@ mod tests {
         }
         for (timeout, &count) in counts.iter().enumerate() {
             if (10..=19).contains(&timeout) {
-                assert!((850..1150).contains(&count), "{timeout} came {count} times");
+                assert!(
+                    (850..1150).contains(&count),
+                    "{timeout} drawn {count} times"
+                );
             } else {
                 assert_eq!(count, 0, "{timeout} is outside of [10, 19]");
             }
@@ -175,25 +178,25 @@ mod tests {
     #[test]
     fn timeout_sequence_is_determined_by_seed() {
         let mut timer = Timer::new(42, 1_000, 1);
-        let drawn: Vec<u32> = (0..5)
+        let timeouts: Vec<u32> = (0..5)
             .map(|_| {
                 timer.reset_randomized();
                 timer.timeout()
             })
             .collect();
-        assert_eq!(drawn, STREAM_OF_SEED_42);
+        assert_eq!(timeouts, TIMEOUTS_FOR_SEED_42);
     }
 
     /// Replays depend on these values. If they change, bump `ENGINE_VERSION`.
-    const STREAM_OF_SEED_42: [u32; 5] = [1378, 1680, 1924, 1991, 1769];
+    const TIMEOUTS_FOR_SEED_42: [u32; 5] = [1378, 1680, 1924, 1991, 1769];
 
     #[test]
     fn overrun_timer_fires_once() {
         let mut timer = Timer::new(1, 10, 3);
         assert!(timer.advance(1_000, TimerMode::Heartbeat).heartbeat);
-        assert_eq!(timer.to_deadline(TimerMode::Heartbeat), 3);
+        assert_eq!(timer.ticks_to_deadline(TimerMode::Heartbeat), 3);
         assert!(!timer.advance(2, TimerMode::Heartbeat).heartbeat);
-        assert_eq!(timer.to_deadline(TimerMode::Heartbeat), 1);
+        assert_eq!(timer.ticks_to_deadline(TimerMode::Heartbeat), 1);
         assert!(timer.advance(u32::MAX, TimerMode::Election).election);
         assert_eq!(timer.elapsed(), 0);
     }

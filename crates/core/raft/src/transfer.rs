@@ -23,7 +23,7 @@ impl<O: Instrumentation> Peer<O> {
     /// Starts a leadership transfer. A follower forwards the request to its leader. If `to` is the
     /// leader itself, any transfer in progress is canceled.
     pub(crate) fn transfer_to(&mut self, to: PeerId) -> Result<(), TransferError> {
-        if !self.leads() {
+        if !self.is_leader() {
             let leader = self.leader.ok_or(TransferError::NoLeader)?;
             self.send(
                 leader,
@@ -33,7 +33,7 @@ impl<O: Instrumentation> Peer<O> {
             return Ok(());
         }
         if to == self.id {
-            self.end_transfer(TransferEnd::Cancelled);
+            self.end_transfer(TransferEnd::Canceled);
             return Ok(());
         }
         if !self.membership.is_voter(to) {
@@ -42,17 +42,17 @@ impl<O: Instrumentation> Peer<O> {
         if self.transfer.is_some_and(|transfer| transfer.to == to) {
             return Ok(());
         }
-        self.end_transfer(TransferEnd::Cancelled);
+        self.end_transfer(TransferEnd::Canceled);
         self.transfer = Some(Transfer {
             to,
             is_timeout_now_sent: false,
         });
         self.timer.reset();
         self.report(|_| RaftFact::TransferStarted { to });
-        if let Some(at) = self.follower(to) {
+        if let Some(at) = self.follower_index(to) {
             self.followers[at].request_append();
         }
-        self.send_timeout_now_when_caught_up();
+        self.maybe_send_timeout_now();
         Ok(())
     }
 
@@ -60,7 +60,7 @@ impl<O: Instrumentation> Peer<O> {
     /// of the group has committed entries. A leader can apply only entries it has persisted, so it
     /// cannot serve requests in this state.
     pub(crate) fn transfer_if_disk_stalls(&mut self, ticks: u32) {
-        if !self.leads() || self.log.persisted() >= self.hard_state.commit {
+        if !self.is_leader() || self.log.persisted() >= self.hard_state.commit {
             self.disk_stalled_ticks = 0;
             return;
         }
@@ -69,10 +69,10 @@ impl<O: Instrumentation> Peer<O> {
             return;
         }
         self.disk_stalled_ticks = 0;
-        let able = self.followers.iter().filter(|follower| {
+        let eligible = self.followers.iter().filter(|follower| {
             follower.voter_sets.incoming && follower.matched() >= self.hard_state.commit
         });
-        let best = able.max_by_key(|follower| (follower.matched(), Reverse(follower.id())));
+        let best = eligible.max_by_key(|follower| (follower.matched(), Reverse(follower.id())));
         if let Some(to) = best.map(Progress::id) {
             // This cannot fail, because the follower is a voter.
             let _ = self.transfer_to(to);
@@ -81,7 +81,7 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Sends `TimeoutNow` once the transferee has caught up. The transferee may be elected before
     /// this leader's lease expires, so the lease is disabled for the rest of the term.
-    pub(crate) fn send_timeout_now_when_caught_up(&mut self) {
+    pub(crate) fn maybe_send_timeout_now(&mut self) {
         let Some(Transfer {
             to,
             is_timeout_now_sent: false,
@@ -89,13 +89,13 @@ impl<O: Instrumentation> Peer<O> {
         else {
             return;
         };
-        let Some(at) = self.follower(to) else {
+        let Some(at) = self.follower_index(to) else {
             return;
         };
         let matched = self.followers[at].matched();
         if rule!(
             self.instrumentation,
-            may_hand_over(matched, self.log.last_index())
+            may_send_timeout_now(matched, self.log.last_index())
         ) {
             self.reads.release_lease();
             // Send the commit index first. If the transferee discovered a committed membership

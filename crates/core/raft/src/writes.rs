@@ -21,16 +21,16 @@ pub(crate) struct Write {
 /// All writes in progress, oldest first.
 #[derive(Debug, Clone, Default, Serialize)]
 pub(crate) struct Writes {
-    open: VecDeque<Write>,
+    pending: VecDeque<Write>,
 }
 
 impl Writes {
     pub(crate) fn is_empty(&self) -> bool {
-        self.open.is_empty()
+        self.pending.is_empty()
     }
 
     pub(crate) fn start(&mut self, number: u64, hard_state: HardState, last: LogIndex) {
-        self.open.push_back(Write {
+        self.pending.push_back(Write {
             number,
             hard_state,
             written: last,
@@ -40,15 +40,15 @@ impl Writes {
 
     /// Records that the log entries at or after `from` were deleted.
     pub(crate) fn truncate_from(&mut self, from: LogIndex) {
-        for write in &mut self.open {
+        for write in &mut self.pending {
             write.intact = write.intact.min(from.prev());
         }
     }
 
     /// Removes the oldest write if it belongs to Ready `number` or an earlier one.
     pub(crate) fn finish(&mut self, number: u64) -> Option<Write> {
-        if self.open.front()?.number <= number {
-            self.open.pop_front()
+        if self.pending.front()?.number <= number {
+            self.pending.pop_front()
         } else {
             None
         }
@@ -60,7 +60,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn cut_applies_to_all_pending_writes() {
+    fn truncation_applies_to_all_pending_writes() {
         let mut writes = Writes::default();
         let hard_state = HardState::default();
         writes.start(1, hard_state, LogIndex::new(5));

@@ -3,7 +3,7 @@
 
 use bytes::Bytes;
 use types::{
-    action::VALUE_BYTES_MAX,
+    action::MAX_VALUE_BYTES,
     store::{Change, ColumnFamily, Command, CommandResult, Region, ReplyError, Request},
 };
 
@@ -14,7 +14,7 @@ use crate::{
 };
 
 /// The column family for commands that do not specify one.
-const RAW: ColumnFamily = ColumnFamily::Default;
+const DEFAULT_CF: ColumnFamily = ColumnFamily::Default;
 
 /// Checks that a request targets `region`, matches its epoch, and touches only keys in its range.
 /// As in TinyKV, only the epoch's `version` must match. The check runs at proposal time and again
@@ -74,15 +74,15 @@ pub(crate) fn execute(
             pairs: data.scan(*cf, start, scan_end(region, end), *limit),
         },
         Command::Append { key, value } => {
-            let longer = append_value(data.get(RAW, key), value)?;
-            data.put(RAW, key, longer);
+            let appended = append_value(data.get(DEFAULT_CF, key), value)?;
+            data.put(DEFAULT_CF, key, appended);
             CommandResult::Append
         }
         Command::CompareAndSet { key, expected, new } => {
-            let found = data.get(RAW, key).cloned();
+            let found = data.get(DEFAULT_CF, key).cloned();
             let swapped = found == *expected;
             if swapped {
-                data.put(RAW, key, new.clone());
+                data.put(DEFAULT_CF, key, new.clone());
             }
             CommandResult::CompareAndSet { swapped, found }
         }
@@ -115,12 +115,12 @@ pub(crate) fn execute_once(
         return execute(rules, region, data, request);
     };
     let client = request.id.client;
-    match sessions.look_up(rules, client, seq) {
+    match sessions.lookup(rules, client, seq) {
         SessionLookup::Repeated(result) => Ok(result),
         SessionLookup::Older(seq) => Err(ReplyError::SessionAhead { seq }),
         SessionLookup::New => {
             let result = execute(rules, region, data, request)?;
-            if (rules.remembers_result)(request.command.is_write()) {
+            if (rules.records_result)(request.command.is_write()) {
                 sessions.record(client, seq, result.clone());
             }
             Ok(result)
@@ -128,22 +128,22 @@ pub(crate) fn execute_once(
     }
 }
 
-/// Returns `value` followed by `more`, treating `None` as an empty value. The existing length is
+/// Returns `value` followed by `suffix`, treating `None` as an empty value. The existing length is
 /// known only at apply time, so every replica enforces the size limit then.
 ///
 /// # Errors
 ///
-/// [`ReplyError::ValueTooLong`] if the result is longer than [`VALUE_BYTES_MAX`].
-pub fn append_value(value: Option<&Bytes>, more: &Bytes) -> Result<Bytes, ReplyError> {
-    let before = value.map_or(&[][..], Bytes::as_ref);
-    let bytes = (before.len() as u64).saturating_add(more.len() as u64);
-    if bytes > VALUE_BYTES_MAX {
+/// [`ReplyError::ValueTooLong`] if the result is longer than [`MAX_VALUE_BYTES`].
+pub fn append_value(value: Option<&Bytes>, suffix: &Bytes) -> Result<Bytes, ReplyError> {
+    let existing = value.map_or(&[][..], Bytes::as_ref);
+    let bytes = (existing.len() as u64).saturating_add(suffix.len() as u64);
+    if bytes > MAX_VALUE_BYTES {
         return Err(ReplyError::ValueTooLong {
             bytes,
-            limit: VALUE_BYTES_MAX,
+            limit: MAX_VALUE_BYTES,
         });
     }
-    Ok([before, more].concat().into())
+    Ok([existing, suffix].concat().into())
 }
 
 /// Clamps the end key of a scan to this region. The client continues the scan in the next region.
@@ -234,7 +234,8 @@ mod tests {
     }
 
     fn value(data: &Data, key: &'static str) -> Option<Bytes> {
-        data.get(RAW, &Bytes::from_static(key.as_bytes())).cloned()
+        data.get(DEFAULT_CF, &Bytes::from_static(key.as_bytes()))
+            .cloned()
     }
 
     #[test]
@@ -252,17 +253,17 @@ mod tests {
     #[test]
     fn append_beyond_size_limit_is_rejected() {
         let mut data = Data::default();
-        let most = usize::try_from(VALUE_BYTES_MAX).expect("a megabyte");
+        let max_len = usize::try_from(MAX_VALUE_BYTES).expect("a megabyte");
         let filled = execute(
             &CORRECT,
             &region(),
             &mut data,
-            &append("k", vec![b'x'; most]),
+            &append("k", vec![b'x'; max_len]),
         );
         assert_eq!(filled, Ok(CommandResult::Append));
         let hash = data.hash();
         let refused = execute(&CORRECT, &region(), &mut data, &append("k", b"yz".to_vec()));
-        let (bytes, limit) = (VALUE_BYTES_MAX + 2, VALUE_BYTES_MAX);
+        let (bytes, limit) = (MAX_VALUE_BYTES + 2, MAX_VALUE_BYTES);
         assert_eq!(refused, Err(ReplyError::ValueTooLong { bytes, limit }));
         assert_eq!(data.hash(), hash);
     }
@@ -294,20 +295,20 @@ mod tests {
     fn column_families_are_independent() {
         let mut data = Data::default();
         let (cf, key) = (ColumnFamily::Lock, Bytes::from_static(b"k"));
-        let mut ask = |command| execute(&CORRECT, &region(), &mut data, &request(command));
-        let got = |value: Option<&'static str>| {
+        let mut run = |command| execute(&CORRECT, &region(), &mut data, &request(command));
+        let get_result = |value: Option<&'static str>| {
             let value = value.map(Bytes::from);
             Ok(CommandResult::Get { value })
         };
         let (value, start, limit) = (Bytes::from_static(b"lock"), key.clone(), 9);
-        ask(Command::put("k", "value")).expect("in range");
+        run(Command::put("k", "value")).expect("in range");
         let locked = Command::Put {
             cf,
             key: key.clone(),
             value: value.clone(),
         };
-        ask(locked).expect("in range");
-        assert_eq!(ask(Command::get("k")), got(Some("value")));
+        run(locked).expect("in range");
+        assert_eq!(run(Command::get("k")), get_result(Some("value")));
         let scan = Command::Scan {
             cf,
             start,
@@ -315,11 +316,11 @@ mod tests {
             limit,
         };
         let pairs = vec![(key.clone(), value)];
-        assert_eq!(ask(scan), Ok(CommandResult::Scan { pairs }));
-        ask(Command::delete("k")).expect("in range");
+        assert_eq!(run(scan), Ok(CommandResult::Scan { pairs }));
+        run(Command::delete("k")).expect("in range");
         let get = Command::Get { cf, key };
-        assert_eq!(ask(get), got(Some("lock")));
-        assert_eq!(ask(Command::get("k")), got(None));
+        assert_eq!(run(get), get_result(Some("lock")));
+        assert_eq!(run(Command::get("k")), get_result(None));
     }
 
     #[test]
@@ -332,26 +333,26 @@ mod tests {
         };
         let mut changes = vec![
             change(ColumnFamily::Write, "k", Some("1")),
-            change(RAW, "k", Some("2")),
-            change(RAW, "l", Some("3")),
-            change(RAW, "k", None),
+            change(DEFAULT_CF, "k", Some("2")),
+            change(DEFAULT_CF, "l", Some("3")),
+            change(DEFAULT_CF, "k", None),
         ];
-        let mut ask = |changes: &[Change]| {
+        let mut run = |changes: &[Change]| {
             let changes = changes.to_vec();
             let batch = request(Command::Batch { changes });
             let result = execute(&CORRECT, &region(), &mut data, &batch);
             let pairs = data
-                .all()
+                .iter()
                 .map(|(_, key, value)| [key, value].map(|text| text.to_vec()));
             (result, pairs.collect::<Vec<_>>())
         };
         changes.push(change(ColumnFamily::Lock, "z", Some("4")));
         let region = region().id;
         let refused = Err(ReplyError::KeyNotInRegion { region });
-        assert_eq!(ask(&changes), (refused, Vec::new()));
+        assert_eq!(run(&changes), (refused, Vec::new()));
         changes.pop();
         let pairs = [["l", "3"], ["k", "1"]].map(|pair| pair.map(|text| text.as_bytes().to_vec()));
-        assert_eq!(ask(&changes), (Ok(CommandResult::Batch), pairs.to_vec()));
+        assert_eq!(run(&changes), (Ok(CommandResult::Batch), pairs.to_vec()));
     }
 
     #[test]
@@ -360,7 +361,7 @@ mod tests {
         for key in ["b", "m", "x"] {
             execute(&CORRECT, &region(), &mut data, &put(key, "v")).expect("in range");
         }
-        data.put(RAW, &Bytes::from_static(b"z"), Bytes::new());
+        data.put(DEFAULT_CF, &Bytes::from_static(b"z"), Bytes::new());
         for end in ["", "zz"] {
             let scan = request(Command::scan("m", end, 10));
             match execute(&CORRECT, &region(), &mut data, &scan) {

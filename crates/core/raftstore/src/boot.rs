@@ -86,10 +86,10 @@ impl Store {
         event: EventId,
         output: &mut Output,
     ) -> Result<Self, Stop> {
-        assert!(config.options.tick_us > 0, "a tick has a length");
+        assert!(config.options.tick_us > 0, "tick_us is zero");
         output.clear();
         let mut store = Self::empty(config, rule_registry, now, event);
-        store.choose_rules(config.rules.as_deref());
+        store.select_rules(config.rules.as_deref());
         let mut write = None;
         if image.rows.is_empty() {
             write = Some(store.bootstrap(config)?);
@@ -121,14 +121,14 @@ impl Store {
             &Content::StoreIdent(ident),
         )];
         let region = &config.first_region;
-        if let Some(name) = region.peer_on(self.id) {
+        if let Some(meta) = region.peer_on(self.id) {
             let state = InitialState {
                 region: region.clone(),
                 storage: PeerStorage::bootstrap(region.id, &self.options.dialect),
                 data: Data::default(),
                 sessions: Sessions::default(),
             };
-            let peer = make_peer(self, name, state, Vec::new(), None)?;
+            let peer = make_peer(self, meta, state, Vec::new(), None)?;
             ops.extend(
                 peer.storage
                     .bootstrap_ops(peer.region_state(PeerState::Normal)),
@@ -174,7 +174,10 @@ impl Store {
             let region = &state.region;
             let mut others = self.ranges.overlapping(&region.start, &region.end);
             if let Some(other) = others.next() {
-                return Err(inconsistent(region.id, format!("it overlaps {other}")));
+                return Err(inconsistency_error(
+                    region.id,
+                    format!("it overlaps {other}"),
+                ));
             }
             drop(others);
             self.ranges.insert(region);
@@ -183,13 +186,16 @@ impl Store {
     }
 
     fn data_by_region(&self, contents: &Contents) -> Result<SortedMap<RegionId, Data>, Stop> {
-        let mut data_of: SortedMap<RegionId, Data> = SortedMap::new();
+        let mut region_data: SortedMap<RegionId, Data> = SortedMap::new();
         for ((cf, key), value) in &contents.data {
-            let region = self.ranges.find(key).ok_or_else(|| outside(*cf, key))?;
-            let data = data_of.entry(region).or_default();
+            let region = self
+                .ranges
+                .find(key)
+                .ok_or_else(|| stray_key_error(*cf, key))?;
+            let data = region_data.entry(region).or_default();
             data.load(*cf, key, value.clone());
         }
-        Ok(data_of)
+        Ok(region_data)
     }
 
     fn load_region(&mut self, id: RegionId, rows: RegionRows, data: Data) -> Result<(), Stop> {
@@ -198,29 +204,29 @@ impl Store {
                 state: PeerState::Tombstone { .. },
                 ..
             }) => {
-                let tombstone = rows.region.expect("it was just looked at");
+                let tombstone = rows.region.expect("matched as Some");
                 self.tombstones.insert(id, tombstone);
                 return Ok(());
             }
             Some(_) => PeerStorage::load(id, &rows)?,
             None => {
                 let reason = "its region state row is missing".to_owned();
-                return Err(inconsistent(id, reason));
+                return Err(inconsistency_error(id, reason));
             }
         };
-        let snapshot = StoredSnapshot::of(id, &rows)?;
-        let row = rows.region.expect("it was just looked at");
+        let snapshot = StoredSnapshot::from_rows(id, &rows)?;
+        let row = rows.region.expect("matched as Some");
         let mut sessions = Sessions::default();
         for (client, session) in rows.sessions {
             sessions.load(client, session);
         }
-        let name = match row.state {
+        let meta = match row.state {
             PeerState::Normal | PeerState::Applying => row.region.peer_on(self.id),
-            PeerState::Uninitialised | PeerState::Tombstone { .. } => None,
+            PeerState::Uninitialized | PeerState::Tombstone { .. } => None,
         };
-        let (name, conf_state) = match (name, row.state) {
-            (Some(name), _) => (name, Some(row.conf_state)),
-            (None, PeerState::Uninitialised) => {
+        let (meta, conf_state) = match (meta, row.state) {
+            (Some(meta), _) => (meta, Some(row.conf_state)),
+            (None, PeerState::Uninitialized) => {
                 let (id, store) = (row.peer, self.id);
                 (PeerMeta { id, store }, None)
             }
@@ -232,11 +238,11 @@ impl Store {
             data,
             sessions,
         };
-        let mut peer = make_peer(self, name, state, entries, conf_state)?;
+        let mut peer = make_peer(self, meta, state, entries, conf_state)?;
         match snapshot {
             StoredSnapshot::None => {}
             StoredSnapshot::Receiving(receiving) => peer.receiving = Some(receiving),
-            StoredSnapshot::Broken => peer.storage.add_rows(vec![snapshot::removal(id)]),
+            StoredSnapshot::Inconsistent => peer.storage.add_rows(vec![snapshot::delete_op(id)]),
             StoredSnapshot::Installing(installing) => {
                 // Restart the installation from the beginning. Some pairs are written twice.
                 peer.data = Data::default();
@@ -259,7 +265,7 @@ impl Store {
         let entries = log.entries(log.first_index(), log.last_index());
         let body = FactBody::Started {
             incarnation: self.incarnation,
-            peer: peer.name.id,
+            peer: peer.meta.id,
             region: Box::new(peer.region.clone()),
             hard_state: peer.storage.hard_state(),
             truncated: peer.storage.apply_state().truncated,
@@ -295,32 +301,36 @@ enum StoredSnapshot {
     None,
     Receiving(Box<Receiving>),
     /// The rows are inconsistent. The peer deletes them and fetches the snapshot again.
-    Broken,
+    Inconsistent,
     Installing(Box<Installing>),
 }
 
 impl StoredSnapshot {
-    fn of(region: RegionId, rows: &RegionRows) -> Result<Self, Stop> {
+    fn from_rows(region: RegionId, rows: &RegionRows) -> Result<Self, Stop> {
         let state = rows.region.as_ref().map(|state| state.state);
         if state == Some(PeerState::Applying) {
             let reason = "its snapshot is applying, and cannot be read".to_owned();
-            let installing = Installing::of_rows(rows);
+            let installing = Installing::from_rows(rows);
             return installing
                 .map(|installing| Self::Installing(Box::new(installing)))
-                .ok_or_else(|| inconsistent(region, reason));
+                .ok_or_else(|| inconsistency_error(region, reason));
         }
         let Some(origin) = rows.snapshot.clone() else {
             let is_empty = rows.chunks.is_empty();
-            return Ok(if is_empty { Self::None } else { Self::Broken });
+            return Ok(if is_empty {
+                Self::None
+            } else {
+                Self::Inconsistent
+            });
         };
-        let receiving = Receiving::of_rows(origin, &rows.chunks);
-        Ok(receiving.map_or(Self::Broken, |receiving| {
+        let receiving = Receiving::from_rows(origin, &rows.chunks);
+        Ok(receiving.map_or(Self::Inconsistent, |receiving| {
             Self::Receiving(Box::new(receiving))
         }))
     }
 }
 
-fn outside(cf: ColumnFamily, key: &Bytes) -> Stop {
+fn stray_key_error(cf: ColumnFamily, key: &Bytes) -> Stop {
     Stop::CorruptRow {
         table: Table::Data,
         reason: format!(
@@ -331,20 +341,20 @@ fn outside(cf: ColumnFamily, key: &Bytes) -> Stop {
     }
 }
 
-fn inconsistent(region: RegionId, reason: String) -> Stop {
+fn inconsistency_error(region: RegionId, reason: String) -> Stop {
     Stop::InconsistentDisk { region, reason }
 }
 
 /// The error for an on-disk region that has no peer on this store.
 pub(crate) fn missing_peer_error(region: RegionId, store: StoreId) -> Stop {
-    inconsistent(region, format!("it has no peer on this store, {store}"))
+    inconsistency_error(region, format!("it has no peer on this store, {store}"))
 }
 
 /// Creates a peer, either recovered from disk or for a new region. If `conf_state` is `None`, all
 /// of the region's peers are voters.
 pub(crate) fn make_peer(
     store: &Store,
-    name: PeerMeta,
+    meta: PeerMeta,
     state: InitialState,
     entries: Vec<Entry>,
     conf_state: Option<ConfState>,
@@ -352,8 +362,8 @@ pub(crate) fn make_peer(
     let region = state.region.id;
     let options = &store.options;
     let voters: Vec<_> = state.region.peers.iter().map(|peer| peer.id).collect();
-    let of_voters = || ConfState::of_voters(voters.clone());
-    let conf_state = (!voters.is_empty()).then(|| conf_state.unwrap_or_else(of_voters));
+    let from_voters = || ConfState::from_voters(voters.clone());
+    let conf_state = (!voters.is_empty()).then(|| conf_state.unwrap_or_else(from_voters));
     let refusal_us = u64::from(options.election_ticks) * options.tick_us;
     let lease = needs_lease(options.read_mode).then_some(Lease {
         duration_us: refusal_us / LEASE_DIVISOR,
@@ -366,7 +376,7 @@ pub(crate) fn make_peer(
         lease,
         limits: LIMITS,
         clock_us: store.now.get(),
-        ..Config::dialect(&options.dialect, name.id, voters)
+        ..Config::dialect(&options.dialect, meta.id, voters)
     };
     let apply = state.storage.apply_state();
     let rules = store.rules;
@@ -388,7 +398,7 @@ pub(crate) fn make_peer(
         ..Instrumented::TRACED
     };
     let raft = RawNode::with_instrumentation(raft_config, restored, instrumentation)
-        .map_err(|error| inconsistent(region, error.to_string()))?;
+        .map_err(|error| inconsistency_error(region, error.to_string()))?;
     let since = (applied, store.ticks());
-    Ok(Peer::new(name, rules, raft, state, since))
+    Ok(Peer::new(meta, rules, raft, state, since))
 }

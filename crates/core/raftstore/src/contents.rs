@@ -48,10 +48,10 @@ impl Contents {
         let mut contents = Self::default();
         let is_ident = |row: &&Row| row.key == RowKey::StoreIdent;
         for row in image.rows.iter().filter(is_ident) {
-            contents.take(row)?;
+            contents.add_row(row)?;
         }
         for row in image.rows.iter().filter(|row| !is_ident(row)) {
-            contents.take(row)?;
+            contents.add_row(row)?;
         }
         Ok(contents)
     }
@@ -61,25 +61,25 @@ impl Contents {
     /// # Errors
     ///
     /// Fails if the row is corrupt.
-    pub(crate) fn take(&mut self, row: &Row) -> Result<(), Stop> {
+    pub(crate) fn add_row(&mut self, row: &Row) -> Result<(), Stop> {
         let content = rows::decode(row)?;
         match (&row.key, content) {
             (RowKey::StoreIdent, Content::StoreIdent(ident)) => self.ident = Some(ident),
             (RowKey::LastCycle, Content::LastCycle(cycle)) => self.cycle = Some(cycle),
             (RowKey::RaftLog { region: id, first }, Content::RaftLog(run)) => {
-                self.region(*id).runs.insert(*first, run);
+                self.region_mut(*id).runs.insert(*first, run);
             }
             (RowKey::RaftState { region: id }, Content::RaftState(state)) => {
-                self.region(*id).raft = Some(state);
+                self.region_mut(*id).raft = Some(state);
             }
             (RowKey::ApplyState { region: id }, Content::ApplyState(state)) => {
-                self.region(*id).apply = Some(state);
+                self.region_mut(*id).apply = Some(state);
             }
             (RowKey::RegionState { region: id }, Content::RegionState(state)) => {
-                self.region(*id).region = Some(*state);
+                self.region_mut(*id).region = Some(*state);
             }
             (RowKey::Session { region: id, client }, Content::Session(session)) => {
-                self.region(*id).sessions.insert(*client, session);
+                self.region_mut(*id).sessions.insert(*client, session);
             }
             // Only the scheduler's disk has these rows.
             (RowKey::Scheduler(_), Content::Scheduler(_)) => {}
@@ -87,17 +87,17 @@ impl Contents {
                 self.data.insert((*cf, key.clone()), value);
             }
             (RowKey::Snapshot { region: id, .. }, Content::SnapshotOrigin(origin)) => {
-                self.region(*id).snapshot = Some(*origin);
+                self.region_mut(*id).snapshot = Some(*origin);
             }
             (RowKey::Snapshot { region: id, part }, Content::SnapshotChunk(bytes)) => {
-                self.region(*id).chunks.insert(part - 1, bytes);
+                self.region_mut(*id).chunks.insert(part - 1, bytes);
             }
             (key, content) => unreachable!("{key:?} was read as {content:?}"),
         }
         Ok(())
     }
 
-    fn region(&mut self, id: RegionId) -> &mut RegionRows {
+    fn region_mut(&mut self, id: RegionId) -> &mut RegionRows {
         self.regions.entry(id).or_default()
     }
 }
@@ -118,7 +118,7 @@ pub(crate) enum Inconsistency {
     },
     /// An entry has a lower term than its predecessor.
     #[error("the term of entry {0} is below that of the entry before it")]
-    TermFalls(LogIndex),
+    TermDecreases(LogIndex),
     /// The last entry has a higher term than the hard state.
     #[error("the log ends in {last}, the hard state is of {term}")]
     TermAhead {
@@ -153,9 +153,9 @@ pub(crate) fn join_runs(
 ) -> Result<Vec<Entry>, Inconsistency> {
     let mut entries: Vec<Entry> = Vec::new();
     let mut end = truncated;
-    let mut firsts = runs.keys().skip(1);
+    let mut starts = runs.keys().skip(1);
     for (first, run) in runs {
-        let next = firsts.next();
+        let next = starts.next();
         if first.since(end.index) > 1 {
             let (from, to) = (end.index.next(), first.prev());
             return Err(Inconsistency::Gap { from, to });
@@ -166,7 +166,7 @@ pub(crate) fn join_runs(
                 continue;
             }
             if entry.term < end.term {
-                return Err(Inconsistency::TermFalls(entry.index));
+                return Err(Inconsistency::TermDecreases(entry.index));
             }
             end = LogPosition {
                 index: entry.index,

@@ -6,7 +6,7 @@ use std::ops::Bound;
 use bytes::Bytes;
 use serde::Serialize;
 use types::{
-    action::KEY_BYTES_MAX,
+    action::MAX_KEY_BYTES,
     codec,
     disk::{RowKey, RowOp},
     sorted::SortedMap,
@@ -43,35 +43,35 @@ pub(crate) struct RowBatch {
 }
 
 /// Returns a key that sorts after every valid client key.
-fn above_all_keys() -> Bytes {
-    let longest = usize::try_from(KEY_BYTES_MAX).unwrap_or(usize::MAX);
+fn max_key_bound() -> Bytes {
+    let longest = usize::try_from(MAX_KEY_BYTES).unwrap_or(usize::MAX);
     vec![0xff; longest + 1].into()
 }
 
 impl Data {
     /// Inserts a pair that is already on disk, without marking it dirty.
     pub(crate) fn load(&mut self, cf: ColumnFamily, key: &Bytes, value: Bytes) {
-        self.swap(cf, key, Some(value));
+        self.set_value(cf, key, Some(value));
     }
 
     pub(crate) fn put(&mut self, cf: ColumnFamily, key: &Bytes, value: Bytes) {
-        self.mark(cf, key, value.len());
-        self.swap(cf, key, Some(value));
+        self.mark_dirty(cf, key, value.len());
+        self.set_value(cf, key, Some(value));
     }
 
     pub(crate) fn delete(&mut self, cf: ColumnFamily, key: &Bytes) {
         if self.get(cf, key).is_some() {
-            self.mark(cf, key, 0);
-            self.swap(cf, key, None);
+            self.mark_dirty(cf, key, 0);
+            self.set_value(cf, key, None);
         }
     }
 
-    fn mark(&mut self, cf: ColumnFamily, key: &Bytes, value_len: usize) {
+    fn mark_dirty(&mut self, cf: ColumnFamily, key: &Bytes, value_len: usize) {
         self.dirty_bytes += (key.len() + value_len) as u64;
         self.dirty.insert((cf, key.clone()));
     }
 
-    fn swap(&mut self, cf: ColumnFamily, key: &Bytes, value: Option<Bytes>) {
+    fn set_value(&mut self, cf: ColumnFamily, key: &Bytes, value: Option<Bytes>) {
         let family = self.families.entry(cf).or_default();
         let before = family.sums();
         match value {
@@ -101,7 +101,7 @@ impl Data {
     pub(crate) fn split_off(&mut self, key: &Bytes) -> Self {
         assert!(
             self.dirty.is_empty(),
-            "{} keys wait for a flush at a split",
+            "split with {} dirty keys",
             self.dirty.len()
         );
         let mut right = Self::default();
@@ -120,14 +120,14 @@ impl Data {
     /// Never returns the first key, which would leave the left side empty. Only the largest column
     /// family is scanned, with `bytes` scaled to its share of the data.
     pub(crate) fn find_split_key(&self, bytes: u64) -> Option<Bytes> {
-        let largest = |pairs: &&Pairs| pairs.sums().bytes;
-        let pairs = self.families.values().max_by_key(largest)?;
+        let size = |pairs: &&Pairs| pairs.sums().bytes;
+        let pairs = self.families.values().max_by_key(size)?;
         let share = bytes.saturating_mul(pairs.sums().bytes) / self.bytes.max(1);
         pairs.find_split_key(share).cloned()
     }
 
     /// Returns a copy-on-write clone of the pairs, with no dirty keys.
-    pub(crate) fn copy(&self) -> Self {
+    pub(crate) fn clean_copy(&self) -> Self {
         Self {
             families: self.families.clone(),
             hash: self.hash,
@@ -137,12 +137,12 @@ impl Data {
     }
 
     /// All pairs, ordered by column family and key.
-    pub(crate) fn all(&self) -> impl Iterator<Item = (ColumnFamily, &Bytes, &Bytes)> {
-        self.after(None)
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (ColumnFamily, &Bytes, &Bytes)> {
+        self.iter_after(None)
     }
 
     /// The pairs after `pair`, ordered by column family and key.
-    pub(crate) fn after<'a>(
+    pub(crate) fn iter_after<'a>(
         &'a self,
         pair: Option<&'a (ColumnFamily, Bytes)>,
     ) -> impl Iterator<Item = (ColumnFamily, &'a Bytes, &'a Bytes)> {
@@ -159,31 +159,31 @@ impl Data {
     /// Encodes the pairs following `after` as rows, up to `bytes` bytes of keys and values. Always
     /// includes at least one pair if any remain.
     pub(crate) fn next_batch(&self, after: Option<&(ColumnFamily, Bytes)>, bytes: u64) -> RowBatch {
-        let mut portion = RowBatch::default();
+        let mut batch = RowBatch::default();
         let mut sum = 0;
-        for (cf, key, value) in self.after(after) {
+        for (cf, key, value) in self.iter_after(after) {
             sum += pair_bytes(key, value);
-            if sum > bytes && portion.end.is_some() {
-                return portion;
+            if sum > bytes && batch.end.is_some() {
+                return batch;
             }
-            portion.end = Some((cf, key.clone()));
+            batch.end = Some((cf, key.clone()));
             let key = key.clone();
             let content = Content::Data(value.clone());
             let row = rows::encode(RowKey::Data { cf, key }, &content);
-            portion.rows.push(RowOp::Put(row));
+            batch.rows.push(RowOp::Put(row));
         }
-        portion.is_last = true;
-        portion
+        batch.is_last = true;
+        batch
     }
 
     /// Returns the operations that delete all data rows in the region's range, `start` to `end`.
-    pub(crate) fn removal(&self, start: &Bytes, end: &Bytes) -> Vec<RowOp> {
-        let is_there = |cf: &ColumnFamily| {
+    pub(crate) fn delete_ops(&self, start: &Bytes, end: &Bytes) -> Vec<RowOp> {
+        let has_rows = |cf: &ColumnFamily| {
             let pairs = self.families.get(cf);
             let has_pairs = pairs.is_some_and(|pairs| pairs.sums().len > 0);
             has_pairs || self.dirty.iter().any(|(dirty, _)| dirty == cf)
         };
-        clear(ColumnFamily::ALL.into_iter().filter(is_there), start, end)
+        clear_range_ops(ColumnFamily::ALL.into_iter().filter(has_rows), start, end)
     }
 
     pub(crate) fn get(&self, cf: ColumnFamily, key: &Bytes) -> Option<&Bytes> {
@@ -228,7 +228,7 @@ impl Data {
     }
 
     /// Returns the number of dirty keys and an upper bound on their size in bytes.
-    pub(crate) fn dirty(&self) -> (u64, u64) {
+    pub(crate) fn dirty_stats(&self) -> (u64, u64) {
         (self.dirty.len() as u64, self.dirty_bytes)
     }
 
@@ -256,13 +256,13 @@ fn pair_hash(cf: ColumnFamily, key: &[u8], value: &[u8]) -> u64 {
 }
 
 /// Returns the operations that delete a key range from each of `families`.
-pub(crate) fn clear(
+pub(crate) fn clear_range_ops(
     families: impl IntoIterator<Item = ColumnFamily>,
     start: &Bytes,
     end: &Bytes,
 ) -> Vec<RowOp> {
     let end = if end.is_empty() {
-        above_all_keys()
+        max_key_bound()
     } else {
         end.clone()
     };
@@ -313,15 +313,15 @@ mod tests {
         data.put(CF, &b("b"), b(""));
         data.delete(CF, &b("b"));
         data.delete(CF, &b("never"));
-        assert_eq!(data.dirty().0, 2);
+        assert_eq!(data.dirty_stats().0, 2);
         let ops = data.flush();
         assert!(matches!(&ops[0], RowOp::Put(row) if row.value.bytes == b("2")));
         assert!(matches!(&ops[1], RowOp::Delete(_)) && ops.len() == 2);
-        assert!(data.flush().is_empty() && data.dirty() == (0, 0));
+        assert!(data.flush().is_empty() && data.dirty_stats() == (0, 0));
     }
 
     #[test]
-    fn portions_cover_all_pairs_within_limit() {
+    fn batches_cover_all_pairs_within_limit() {
         let mut data = Data::default();
         for key in ["a", "b", "c", "d"] {
             data.put(CF, &b(key), b("123"));
@@ -329,19 +329,19 @@ mod tests {
         data.put(ColumnFamily::Write, &b("a"), b("a long value of its own"));
         let (mut keys, mut sizes, mut after) = (Vec::new(), Vec::new(), None);
         loop {
-            let portion = data.next_batch(after.as_ref(), 9);
-            sizes.push(portion.rows.len());
-            keys.extend(portion.rows.into_iter().map(|op| match op {
+            let batch = data.next_batch(after.as_ref(), 9);
+            sizes.push(batch.rows.len());
+            keys.extend(batch.rows.into_iter().map(|op| match op {
                 RowOp::Put(row) => row.key,
                 other => panic!("{other:?}"),
             }));
-            after = portion.end.or(after);
-            if portion.is_last {
+            after = batch.end.or(after);
+            if batch.is_last {
                 break;
             }
         }
         assert_eq!(sizes, [2, 2, 1]);
-        let all = data.all().map(|(cf, key, _)| RowKey::Data {
+        let all = data.iter().map(|(cf, key, _)| RowKey::Data {
             cf,
             key: key.clone(),
         });

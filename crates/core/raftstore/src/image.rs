@@ -41,9 +41,9 @@ impl MemoryDisk {
     ///
     /// # Panics
     ///
-    /// See [`MemoryDisk::take`].
+    /// Panics if `write` is not the next cycle or does not end with its last-cycle row.
     pub fn apply(&mut self, write: &DiskWrite) {
-        self.take(write.clone());
+        self.apply_owned(write.clone());
     }
 
     /// Like [`MemoryDisk::apply`], but consumes the write instead of cloning it.
@@ -51,11 +51,11 @@ impl MemoryDisk {
     /// # Panics
     ///
     /// Panics if `write` is not the next cycle or does not end with its last-cycle row.
-    pub fn take(&mut self, write: DiskWrite) {
+    pub fn apply_owned(&mut self, write: DiskWrite) {
         assert_eq!(
             write.cycle,
             self.cycle.next(),
-            "the last cycle of the disk is {}",
+            "write does not follow cycle {}",
             self.cycle
         );
         assert!(
@@ -78,11 +78,11 @@ impl MemoryDisk {
                 self.rows.remove_mut(&key);
             }
             RowOp::DeleteRange { from, to } => {
-                assert_eq!(from.table(), to.table(), "a range is of one table");
+                assert_eq!(from.table(), to.table(), "range spans two tables");
                 if from < to {
                     let range = self.rows.range(from..to);
-                    let gone: Vec<RowKey> = range.map(|(key, _)| key.clone()).collect();
-                    for key in &gone {
+                    let deleted: Vec<RowKey> = range.map(|(key, _)| key.clone()).collect();
+                    for key in &deleted {
                         self.rows.remove_mut(key);
                     }
                 }
@@ -123,7 +123,7 @@ impl MemoryDisk {
         }
     }
 
-    /// See [`hash`].
+    /// The hash of all rows. Equal to [`hash`] of this disk's image.
     #[must_use]
     pub fn hash(&self) -> u64 {
         hash_rows(self.rows.iter())
@@ -142,13 +142,13 @@ pub fn hash(image: &DiskImage) -> u64 {
 #[must_use]
 pub fn with_flipped_bit(image: &DiskImage, nth: u64) -> Option<Row> {
     let count = image.rows.len();
-    let place = |of: usize, n: u64| {
-        let of = u64::try_from(of).ok()?;
-        usize::try_from(n.checked_rem(of)?).ok()
+    let wrap_index = |len: usize, n: u64| {
+        let len = u64::try_from(len).ok()?;
+        usize::try_from(n.checked_rem(len)?).ok()
     };
-    let mut row = image.rows.get(place(count, nth)?)?.clone();
+    let mut row = image.rows.get(wrap_index(count, nth)?)?.clone();
     let mut bytes = row.value.bytes.to_vec();
-    match place(bytes.len(), nth) {
+    match wrap_index(bytes.len(), nth) {
         Some(at) => bytes[at] ^= 1 << (nth % 8),
         None => row.value.crc ^= 1,
     }

@@ -7,54 +7,90 @@
 //! * [`image`] is an in-memory disk.
 //! * [`audit`] checks exported disks.
 //!
-//! A minimal host performs each write and reports when it is durable:
+//! This crate has no clock and performs no I/O. The *host* (a simulator, a web worker or a test)
+//! supplies the current time, performs the disk writes and delivers the messages.
+//!
+//! # Tutorial
+//!
+//! This example starts a one-store cluster, writes a key, and recovers it after a crash.
 //!
 //! ```
 //! use raftstore::{Store, image::MemoryDisk};
 //! use types::{
-//!     disk::DiskImage,
 //!     event::EventId,
-//!     id::{Incarnation, PeerId, RegionId, StoreId},
+//!     id::{ClientId, Incarnation, PeerId, RegionId, StoreId},
 //!     io::{BootConfig, Delivered, Envelope, Input, Output},
 //!     raft::Role,
 //!     settings::Settings,
-//!     store::{PeerMeta, Region, RegionEpoch},
+//!     store::{Command, CommandResult, PeerMeta, Region, RegionEpoch, Request, RequestId},
 //!     time::StoreTime,
 //! };
 //!
-//! let (id, store) = (PeerId::new(1), StoreId::new(1));
-//! let first_region = Region {
-//!     id: RegionId::new(1),
-//!     start: Default::default(),
-//!     end: Default::default(),
-//!     epoch: RegionEpoch { conf_ver: 1, version: 1 },
-//!     peers: vec![PeerMeta { id, store }],
+//! // A real host advances the clock and gives each input its own event ID.
+//! let (now, event) = (StoreTime::ZERO, EventId { segment: 1, seq: 1 });
+//! let envelope = |input| Envelope { now, inputs: vec![Delivered { event, input }] };
+//!
+//! // 1. Write the host loop: perform each disk write, then report it as durable. `handle`
+//! //    overwrites the output, so collect the replies after every call.
+//! let run = |store: &mut Store, disk: &mut MemoryDisk, output: &mut Output| {
+//!     let mut replies = std::mem::take(&mut output.replies);
+//!     while let Some(write) = output.write.take() {
+//!         disk.apply(&write);
+//!         store.handle(&envelope(Input::Durable(write.cycle)), output);
+//!         replies.append(&mut output.replies);
+//!     }
+//!     replies
 //! };
-//! let options = Settings::default().store_options();
-//! let incarnation = Incarnation::new(1);
-//! let rules = None;
-//! let scheduler = Settings::default().scheduler_options();
-//! let seed = 7;
-//! let config = BootConfig { store, incarnation, seed, first_region, options, scheduler, rules };
-//! let (now, mut event) = (StoreTime::ZERO, EventId { segment: 1, seq: 1 });
-//! let mut output = Output::default();
-//! let mut disk = MemoryDisk::new();
-//! let mut store = Store::boot(&config, &DiskImage::default(), now, event, &mut output)?;
-//! while let Some(write) = output.write.take() {
-//!     disk.apply(&write);
-//!     event = event.next();
-//!     let input = Input::Durable(write.cycle);
-//!     let inputs = vec![Delivered { event, input }];
-//!     store.handle(&Envelope { now, inputs }, &mut output);
-//! }
-//! // The only peer in the region becomes leader as soon as its own vote is durable.
+//!
+//! // 2. Describe the first region. Empty start and end keys cover the whole key space.
+//! let (region, epoch) = (RegionId::new(1), RegionEpoch { conf_ver: 1, version: 1 });
+//! let mut config = BootConfig {
+//!     store: StoreId::new(1),
+//!     incarnation: Incarnation::new(1),
+//!     seed: 7,
+//!     first_region: Region {
+//!         id: region,
+//!         start: Default::default(),
+//!         end: Default::default(),
+//!         epoch,
+//!         peers: vec![PeerMeta { id: PeerId::new(1), store: StoreId::new(1) }],
+//!     },
+//!     options: Settings::default().store_options(),
+//!     scheduler: Settings::default().scheduler_options(),
+//!     rules: None,
+//! };
+//!
+//! // 3. Boot from an empty disk. The only peer becomes leader once its own vote is durable.
+//! let (mut disk, mut output) = (MemoryDisk::new(), Output::default());
+//! let mut store = Store::boot(&config, &disk.image(), now, event, &mut output)?;
+//! run(&mut store, &mut disk, &mut output);
 //! assert_eq!(store.view().peers[0].role, Role::Leader);
-//! assert_eq!(disk.cycle(), store.view().durable);
+//!
+//! // 4. Write a key. The reply is held back until the log entry is durable.
+//! let request = |seq, command| {
+//!     let id = RequestId { client: ClientId::new(1), seq };
+//!     envelope(Input::Request(Request { id, region, epoch, command, session: None }))
+//! };
+//! store.handle(&request(1, Command::put("k", "v")), &mut output);
+//! assert!(output.replies.is_empty());
+//! let replies = run(&mut store, &mut disk, &mut output);
+//! assert_eq!(replies[0].result, Ok(CommandResult::Put));
+//!
+//! // 5. Crash the store, boot it from the same disk, and read the key.
+//! drop(store);
+//! config.incarnation = Incarnation::new(2);
+//! let mut store = Store::boot(&config, &disk.image(), now, event, &mut output)?;
+//! run(&mut store, &mut disk, &mut output);
+//! store.handle(&request(2, Command::get("k")), &mut output);
+//! let replies = run(&mut store, &mut disk, &mut output);
+//! assert_eq!(replies[0].result, Ok(CommandResult::Get { value: Some("v".into()) }));
 //! # Ok::<(), types::io::Stop>(())
 //! ```
 //!
-//! This crate has no clock and performs no I/O. Each envelope carries the current time, and disk
-//! writes are returned as values for the host to perform.
+//! With several stores, the host has two more jobs. It delivers each of the output's `messages` to
+//! the destination store as an `Input::Message`, and it sends `Input::Wake` at the output's
+//! `wake_at` time, which drives elections and heartbeats. Messages may be lost, delayed or
+//! reordered. `tests/store/harness.rs` contains a complete host.
 
 #![deny(clippy::float_arithmetic)]
 

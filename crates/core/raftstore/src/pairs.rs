@@ -10,7 +10,7 @@ use bytes::Bytes;
 use serde::{Serialize, Serializer, ser::SerializeMap};
 
 /// The maximum number of pairs in a block. A block that exceeds it is split in two.
-const BLOCK_MAX: usize = 128;
+const MAX_BLOCK_PAIRS: usize = 128;
 
 #[derive(Debug, Clone)]
 struct Pair {
@@ -41,16 +41,16 @@ pub(crate) struct Sums {
 }
 
 impl Sums {
-    const fn add(&mut self, more: Self) {
-        self.len += more.len;
-        self.bytes += more.bytes;
-        self.hash = self.hash.wrapping_add(more.hash);
+    const fn add(&mut self, other: Self) {
+        self.len += other.len;
+        self.bytes += other.bytes;
+        self.hash = self.hash.wrapping_add(other.hash);
     }
 
-    const fn take(&mut self, less: Self) {
-        self.len -= less.len;
-        self.bytes -= less.bytes;
-        self.hash = self.hash.wrapping_sub(less.hash);
+    const fn subtract(&mut self, other: Self) {
+        self.len -= other.len;
+        self.bytes -= other.bytes;
+        self.hash = self.hash.wrapping_sub(other.hash);
     }
 }
 
@@ -62,7 +62,7 @@ struct Block {
 }
 
 impl Block {
-    fn of(pairs: Vec<Pair>) -> Self {
+    fn from_pairs(pairs: Vec<Pair>) -> Self {
         let mut sums = Sums::default();
         for pair in &pairs {
             sums.add(pair.sums());
@@ -76,8 +76,8 @@ impl Block {
 
     /// Removes and returns all pairs at or after index `at`.
     fn split_off(&mut self, at: usize) -> Self {
-        let right = Self::of(self.pairs.split_off(at));
-        self.sums.take(right.sums);
+        let right = Self::from_pairs(self.pairs.split_off(at));
+        self.sums.subtract(right.sums);
         right
     }
 }
@@ -97,9 +97,9 @@ impl Pairs {
     }
 
     /// The lower bound of the block that a key belongs to.
-    fn block_of(&self, key: &Bytes) -> Option<&Bytes> {
+    fn block_start(&self, key: &Bytes) -> Option<&Bytes> {
         let mut before = self.blocks.range::<Bytes, _>(..=key);
-        before.next_back().map(|(begin, _)| begin)
+        before.next_back().map(|(start, _)| start)
     }
 
     pub(crate) fn get(&self, key: &Bytes) -> Option<&Bytes> {
@@ -110,8 +110,8 @@ impl Pairs {
 
     /// Inserts a pair with its hash.
     pub(crate) fn insert(&mut self, key: Bytes, value: Bytes, hash: u64) {
-        let begin = self.block_of(&key).cloned().unwrap_or_default();
-        let block = Arc::make_mut(self.blocks.entry(begin).or_default());
+        let start = self.block_start(&key).cloned().unwrap_or_default();
+        let block = Arc::make_mut(self.blocks.entry(start).or_default());
         let found = block.find(&key);
         let pair = Pair { key, value, hash };
         self.sums.add(pair.sums());
@@ -119,23 +119,23 @@ impl Pairs {
         match found {
             Ok(at) => {
                 let old = std::mem::replace(&mut block.pairs[at], pair);
-                self.sums.take(old.sums());
-                block.sums.take(old.sums());
+                self.sums.subtract(old.sums());
+                block.sums.subtract(old.sums());
             }
             Err(at) => block.pairs.insert(at, pair),
         }
-        if block.pairs.len() > BLOCK_MAX {
-            let right = block.split_off(BLOCK_MAX / 2);
-            let begin = right.pairs[0].key.clone();
-            self.blocks.insert(begin, Arc::new(right));
+        if block.pairs.len() > MAX_BLOCK_PAIRS {
+            let right = block.split_off(MAX_BLOCK_PAIRS / 2);
+            let start = right.pairs[0].key.clone();
+            self.blocks.insert(start, Arc::new(right));
         }
     }
 
     pub(crate) fn remove(&mut self, key: &Bytes) {
-        let Some(begin) = self.block_of(key).cloned() else {
+        let Some(start) = self.block_start(key).cloned() else {
             return;
         };
-        let Some(block) = self.blocks.get_mut(&begin) else {
+        let Some(block) = self.blocks.get_mut(&start) else {
             return;
         };
         let Ok(at) = block.find(key) else {
@@ -143,31 +143,31 @@ impl Pairs {
         };
         let block = Arc::make_mut(block);
         let old = block.pairs.remove(at);
-        block.sums.take(old.sums());
-        self.sums.take(old.sums());
+        block.sums.subtract(old.sums());
+        self.sums.subtract(old.sums());
         if block.pairs.is_empty() {
-            self.blocks.remove(&begin);
+            self.blocks.remove(&start);
         }
     }
 
     /// Removes and returns all pairs at or after `key`.
     pub(crate) fn split_off(&mut self, key: &Bytes) -> Self {
         let mut blocks = self.blocks.split_off(key);
-        if let Some((begin, mut last)) = self.blocks.pop_last() {
+        if let Some((start, mut last)) = self.blocks.pop_last() {
             let at = last.find(key).unwrap_or_else(|at| at);
             if at < last.pairs.len() {
                 let right = Arc::make_mut(&mut last).split_off(at);
                 blocks.insert(key.clone(), Arc::new(right));
             }
             if at > 0 {
-                self.blocks.insert(begin, last);
+                self.blocks.insert(start, last);
             }
         }
         let mut sums = Sums::default();
         for block in blocks.values() {
             sums.add(block.sums);
         }
-        self.sums.take(sums);
+        self.sums.subtract(sums);
         Self { blocks, sums }
     }
 
@@ -183,7 +183,7 @@ impl Pairs {
         to: Bound<&'a Bytes>,
     ) -> impl Iterator<Item = (&'a Bytes, &'a Bytes)> {
         let first = match from {
-            Bound::Included(key) | Bound::Excluded(key) => self.block_of(key),
+            Bound::Included(key) | Bound::Excluded(key) => self.block_start(key),
             Bound::Unbounded => None,
         };
         let first = first.map_or(Bound::Unbounded, Bound::Included);
@@ -194,8 +194,8 @@ impl Pairs {
                 Bound::Excluded(key) => pair.key <= *key,
                 Bound::Unbounded => false,
             };
-            let begin = block.pairs.partition_point(is_before);
-            &block.pairs[begin..]
+            let start = block.pairs.partition_point(is_before);
+            &block.pairs[start..]
         });
         let is_within = move |pair: &&Pair| match to {
             Bound::Included(key) => pair.key <= *key,
@@ -247,9 +247,9 @@ mod tests {
     use super::*;
 
     /// Derives a pseudorandom key and number from `nth`.
-    fn drawn(nth: u64) -> (Bytes, u64) {
-        let draw = codec::hash(&nth.to_be_bytes());
-        (key(draw % 2_000), draw >> 32)
+    fn random_key_and_number(nth: u64) -> (Bytes, u64) {
+        let random = codec::hash(&nth.to_be_bytes());
+        (key(random % 2_000), random >> 32)
     }
 
     fn key(n: u64) -> Bytes {
@@ -276,19 +276,23 @@ mod tests {
         assert_eq!(pairs.sums(), sums);
         let blocks = pairs.blocks.values();
         assert!(blocks.clone().all(|block| !block.pairs.is_empty()));
-        assert!(blocks.clone().all(|block| block.pairs.len() <= BLOCK_MAX));
+        assert!(
+            blocks
+                .clone()
+                .all(|block| block.pairs.len() <= MAX_BLOCK_PAIRS)
+        );
     }
 
     /// Applies the same random changes to a `Pairs` and to a reference `BTreeMap`.
-    fn changed() -> (Pairs, Model) {
+    fn random_maps() -> (Pairs, Model) {
         let (mut pairs, mut model) = (Pairs::default(), Model::new());
         for nth in 0..6_000 {
-            let (key, draw) = drawn(nth);
-            if draw % 4 == 0 {
+            let (key, random) = random_key_and_number(nth);
+            if random % 4 == 0 {
                 pairs.remove(&key);
                 model.remove(&key);
             } else {
-                let value = Bytes::from(vec![b'v'; (draw % 50) as usize]);
+                let value = Bytes::from(vec![b'v'; (random % 50) as usize]);
                 pairs.insert(key.clone(), value.clone(), hash(&key, &value));
                 model.insert(key, value);
             }
@@ -298,7 +302,7 @@ mod tests {
 
     #[test]
     fn contents_and_sums_match_btree_map() {
-        let (mut pairs, model) = changed();
+        let (mut pairs, model) = random_maps();
         assert!(pairs.blocks.len() > 5 && model.len() > 1_000);
         assert_same(&pairs, &model);
         for n in 0..2_000 {
@@ -312,7 +316,7 @@ mod tests {
 
     #[test]
     fn split_off_preserves_sums() {
-        let (pairs, model) = changed();
+        let (pairs, model) = random_maps();
         let ends = [Bytes::new(), key(9_999)];
         for at in (0..2_000).step_by(37).map(key).chain(ends) {
             let (mut left, mut left_model) = (pairs.clone(), model.clone());
@@ -333,9 +337,9 @@ mod tests {
     #[test]
     fn range_respects_bounds() {
         use Bound::{Excluded, Included, Unbounded};
-        let (pairs, model) = changed();
+        let (pairs, model) = random_maps();
         for nth in 0..300 {
-            let ((a, _), (b, _)) = (drawn(nth), drawn(nth + 1));
+            let ((a, _), (b, _)) = (random_key_and_number(nth), random_key_and_number(nth + 1));
             let (from, to) = (a.clone().min(b.clone()), a.max(b));
             let bounds = [
                 (Included(&from), Excluded(&to)),
@@ -353,23 +357,23 @@ mod tests {
     }
 
     #[test]
-    fn key_beyond_matches_linear_scan() {
-        let (pairs, model) = changed();
+    fn split_key_matches_linear_scan() {
+        let (pairs, model) = random_maps();
         let all = pairs.sums().bytes;
         for bytes in (0..all + 500).step_by(97) {
             let mut sum = 0;
-            let beyond = model.iter().enumerate().find(|(nth, (key, value))| {
+            let expected = model.iter().enumerate().find(|(nth, (key, value))| {
                 sum += (key.len() + value.len()) as u64;
                 *nth > 0 && sum > bytes
             });
-            let beyond = beyond.map(|(_, (key, _))| key);
-            assert_eq!(pairs.find_split_key(bytes), beyond, "{bytes}");
+            let expected = expected.map(|(_, (key, _))| key);
+            assert_eq!(pairs.find_split_key(bytes), expected, "{bytes}");
         }
     }
 
     #[test]
     fn clone_is_unaffected_by_later_writes() {
-        let (mut pairs, model) = changed();
+        let (mut pairs, model) = random_maps();
         let copy = pairs.clone();
         for n in 0..2_000 {
             pairs.insert(key(n), Bytes::new(), n);

@@ -39,7 +39,7 @@ impl Ranges {
         assert_eq!(
             removed,
             Some((region.end.clone(), region.id)),
-            "the range of {} is not what it was",
+            "range map out of sync for {}",
             region.id
         );
     }
@@ -59,9 +59,9 @@ impl Ranges {
         } else {
             Bound::Excluded(end)
         };
-        let is_proper = end.is_empty() || start < end;
+        let is_nonempty = end.is_empty() || start < end;
         let lower = Bound::Excluded(start);
-        let later = is_proper.then(|| self.by_start.range::<Bytes, _>((lower, upper)));
+        let later = is_nonempty.then(|| self.by_start.range::<Bytes, _>((lower, upper)));
         let later = later.into_iter().flatten().map(|(_, (_, id))| *id);
         first.into_iter().chain(later)
     }

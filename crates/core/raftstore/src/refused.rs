@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, thiserror::Error,
 )]
 pub enum Refused {
+    /// The message is addressed to a different store.
     #[error("a message for another store")]
     WrongStore,
     /// The message is for a region that has no peer on this store.
@@ -51,7 +52,7 @@ pub enum Refused {
     UnsafeChange,
     /// The scheduler's message has a stale region epoch.
     #[error("a scheduler message with a stale region epoch")]
-    StaleOrder,
+    StaleSchedulerMessage,
     /// A snapshot chunk is corrupt. The peer will fetch it again.
     #[error("a corrupt snapshot chunk")]
     BadChunk,
@@ -63,9 +64,9 @@ pub enum Refused {
 impl Refused {
     /// Maps a Raft step error to a rejection reason. Returns `None` if the error indicates data
     /// loss on a disk, in which case the store must stop.
-    pub(crate) const fn of_step(error: &StepError) -> Option<Self> {
+    pub(crate) const fn from_step_error(error: &StepError) -> Option<Self> {
         match error {
-            StepError::NotForMe { .. } => Some(Self::WrongPeer),
+            StepError::Misaddressed { .. } => Some(Self::WrongPeer),
             StepError::UnknownPeer { .. } => Some(Self::UnknownSender),
             StepError::OutOfRange { .. }
             | StepError::BrokenEntries { .. }

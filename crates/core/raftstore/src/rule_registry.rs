@@ -9,6 +9,7 @@ use crate::rules::Rules;
 pub struct RuleRegistry<R: 'static = Rules>(fn(&str) -> Option<&'static R>);
 
 impl<R> RuleRegistry<R> {
+    /// Creates a registry from a function that returns the rules for a name, or `None`.
     #[must_use]
     pub const fn new(find: fn(&str) -> Option<&'static R>) -> Self {
         Self(find)
@@ -16,7 +17,7 @@ impl<R> RuleRegistry<R> {
 
     /// Returns `true` if rules are registered under `name`.
     #[must_use]
-    pub fn knows(&self, name: &str) -> bool {
+    pub fn contains(&self, name: &str) -> bool {
         self.find(name).is_some()
     }
 

@@ -27,18 +27,18 @@ pub struct Rules {
     pub raft: &'static raft::Rules,
     /// See [`recheck`].
     pub recheck: fn(Result<(), ReplyError>) -> Result<(), ReplyError>,
-    /// See [`judge_session`].
-    pub judge_session: fn(&SessionCheck) -> SessionVerdict,
-    /// See [`remembers_result`].
-    pub remembers_result: fn(bool) -> bool,
-    /// See [`carries_sessions`].
-    pub carries_sessions: fn(Carrier) -> bool,
+    /// See [`check_session`].
+    pub check_session: fn(&SessionCheck) -> SessionVerdict,
+    /// See [`records_result`].
+    pub records_result: fn(bool) -> bool,
+    /// See [`copies_sessions`].
+    pub copies_sessions: fn(CopyReason) -> bool,
     /// See [`installs_pairs`].
     pub installs_pairs: fn(u64) -> bool,
     /// See [`next_to_apply`].
     pub next_to_apply: fn(usize, usize) -> usize,
-    /// See [`decide_answer`].
-    pub decide_answer: fn(&AnswerCheck) -> AnswerVerdict,
+    /// See [`decide_reply`].
+    pub decide_reply: fn(&ReplyCheck) -> ReplyVerdict,
     /// See [`final_reply`].
     pub final_reply: fn(RegionId) -> Option<ReplyError>,
     /// See [`leader_hint`].
@@ -64,9 +64,9 @@ pub struct Rules {
     /// See [`updates_range_map`].
     pub updates_range_map: fn(bool) -> bool,
     /// See [`data_to_clear`].
-    pub data_to_clear: fn(bool) -> Cleared,
+    pub data_to_clear: fn(bool) -> ClearScope,
     /// See [`is_deleted_with_peer`].
-    pub is_deleted_with_peer: fn(OwnRow) -> bool,
+    pub is_deleted_with_peer: fn(PeerRow) -> bool,
     /// See [`may_compact`].
     pub may_compact: fn(&CompactionCheck) -> bool,
     /// See [`is_too_long`].
@@ -83,15 +83,16 @@ pub struct Rules {
     pub resumes_after: fn(LogIndex, LogIndex) -> LogIndex,
 }
 
+/// The correct rules, used unless a bug is injected.
 pub static CORRECT: Rules = Rules {
     raft: &raft::CORRECT,
     recheck,
-    judge_session,
-    remembers_result,
-    carries_sessions,
+    check_session,
+    records_result,
+    copies_sessions,
     installs_pairs,
     next_to_apply,
-    decide_answer,
+    decide_reply,
     final_reply,
     leader_hint,
     is_sent,

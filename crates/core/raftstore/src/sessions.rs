@@ -43,10 +43,10 @@ impl Sessions {
     }
 
     /// Checks whether an operation has already been executed.
-    pub(crate) fn look_up(&self, rules: &Rules, client: ClientId, seq: u64) -> SessionLookup {
+    pub(crate) fn lookup(&self, rules: &Rules, client: ClientId, seq: u64) -> SessionLookup {
         let session = self.last.get(&client);
         let last = session.map(|session| session.seq);
-        let verdict = (rules.judge_session)(&SessionCheck { last, seq });
+        let verdict = (rules.check_session)(&SessionCheck { last, seq });
         match (verdict, session) {
             (SessionVerdict::New, _) | (_, None) => SessionLookup::New,
             (SessionVerdict::Repeated, Some(session)) => {
@@ -62,7 +62,7 @@ impl Sessions {
         self.dirty.insert(client);
     }
 
-    pub(crate) fn all(&self) -> impl ExactSizeIterator<Item = (ClientId, &Session)> {
+    pub(crate) fn iter(&self) -> impl ExactSizeIterator<Item = (ClientId, &Session)> {
         self.last.iter().map(|(client, session)| (*client, session))
     }
 
@@ -86,7 +86,7 @@ impl Sessions {
 }
 
 /// The operation that deletes all sessions of a region.
-pub(crate) fn removal(region: RegionId) -> RowOp {
+pub(crate) fn delete_op(region: RegionId) -> RowOp {
     let key = |region| RowKey::Session {
         region,
         client: ClientId::ZERO,

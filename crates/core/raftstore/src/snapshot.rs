@@ -23,12 +23,12 @@ pub(crate) use self::{
 
 /// The maximum size of a payload sent inline with its Raft message. Heartbeats queue behind that
 /// message, and the leader resends it if unanswered, so larger payloads are fetched in chunks.
-const INLINE_BYTES: usize = 1 << 10;
+const MAX_INLINE_BYTES: usize = 1 << 10;
 
 /// The header stored in a Raft [`Snapshot`]. It describes the payload so that the receiver can
 /// fetch it in chunks and verify it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Head {
+pub(crate) struct Header {
     /// The region at the snapshot's index.
     pub(crate) region: Region,
     /// The payload size, in bytes.
@@ -41,16 +41,16 @@ pub(crate) struct Head {
     inline: Option<Bytes>,
 }
 
-impl Head {
-    pub(crate) fn of(region: Region, payload: &Chunks) -> Self {
+impl Header {
+    pub(crate) fn new(region: Region, payload: &Chunks) -> Self {
         Self {
             region,
             bytes: payload.bytes(),
             chunk_bytes: payload.chunk_bytes(),
             crc: payload.crc(),
             inline: payload
-                .only()
-                .filter(|bytes| bytes.len() <= INLINE_BYTES)
+                .single_chunk()
+                .filter(|bytes| bytes.len() <= MAX_INLINE_BYTES)
                 .cloned(),
         }
     }
@@ -61,17 +61,17 @@ impl Head {
 
     /// Decodes a header. Returns `None` if it is malformed or inconsistent.
     pub(crate) fn decode(bytes: &[u8]) -> Option<Self> {
-        let head: Self = codec::decode(bytes).ok()?;
-        let inline = head.inline.as_ref();
-        let is_sound = head.bytes > 0
-            && head.chunk_bytes > 0
-            && u32::try_from(head.count()).is_ok_and(|chunks| chunks < u32::MAX)
-            && inline.is_none_or(|inline| head.is_chunk(0, inline) && head.chunks() == 1);
-        is_sound.then_some(head)
+        let header: Self = codec::decode(bytes).ok()?;
+        let inline = header.inline.as_ref();
+        let is_valid = header.bytes > 0
+            && header.chunk_bytes > 0
+            && u32::try_from(header.chunk_count_u64()).is_ok_and(|chunks| chunks < u32::MAX)
+            && inline.is_none_or(|inline| header.is_valid_chunk(0, inline) && header.chunks() == 1);
+        is_valid.then_some(header)
     }
 
     /// Decodes the header in a Raft snapshot message.
-    pub(crate) fn of_message(message: &Message) -> Option<Self> {
+    pub(crate) fn from_message(message: &Message) -> Option<Self> {
         match &message.body {
             MessageBody::Snapshot { snapshot } => Self::decode(&snapshot.data),
             _ => None,
@@ -82,12 +82,12 @@ impl Head {
         self.bytes
     }
 
-    const fn count(&self) -> u64 {
+    const fn chunk_count_u64(&self) -> u64 {
         self.bytes.div_ceil(self.chunk_bytes as u64)
     }
 
     pub(crate) fn chunks(&self) -> u32 {
-        u32::try_from(self.count()).unwrap_or(u32::MAX)
+        u32::try_from(self.chunk_count_u64()).unwrap_or(u32::MAX)
     }
 
     /// Takes the inline payload, if there is one.
@@ -96,14 +96,14 @@ impl Head {
     }
 
     /// Whether `bytes` has the expected length for the `nth` chunk.
-    pub(crate) fn is_chunk(&self, nth: u32, bytes: &[u8]) -> bool {
+    pub(crate) fn is_valid_chunk(&self, nth: u32, bytes: &[u8]) -> bool {
         let begin = u64::from(nth) * u64::from(self.chunk_bytes);
         let end = self.bytes.min(begin + u64::from(self.chunk_bytes));
         begin < end && end - begin == bytes.len() as u64
     }
 
     /// Whether the region includes `to` and its peers are all in `snapshot`'s configuration.
-    pub(crate) fn fits(&self, snapshot: &Snapshot, to: PeerId) -> bool {
+    pub(crate) fn matches_membership(&self, snapshot: &Snapshot, to: PeerId) -> bool {
         let conf_state = &snapshot.conf_state;
         let mut members = self.region.peers.iter();
         self.region.peer(to).is_some()
@@ -118,7 +118,7 @@ mod tests {
 
     use super::*;
 
-    fn head(bytes: usize, chunk_bytes: u32) -> Head {
+    fn header(bytes: usize, chunk_bytes: u32) -> Header {
         let region = Region {
             id: RegionId::new(1),
             start: Bytes::new(),
@@ -126,21 +126,21 @@ mod tests {
             epoch: RegionEpoch::default(),
             peers: Vec::new(),
         };
-        Head::of(region, &Chunks::cut(&vec![7; bytes], chunk_bytes))
+        Header::new(region, &Chunks::from_bytes(&vec![7; bytes], chunk_bytes))
     }
 
     #[test]
-    fn is_chunk_checks_index_and_length() {
+    fn chunk_check_uses_index_and_length() {
         for (bytes, chunk_bytes, lengths) in [
             (1, 1, vec![1]),
             (10, 4, vec![4, 4, 2]),
             (8, 4, vec![4, 4]),
             (3, 4, vec![3]),
         ] {
-            let head = head(bytes, chunk_bytes);
-            assert_eq!(head.chunks() as usize, lengths.len());
+            let header = header(bytes, chunk_bytes);
+            assert_eq!(header.chunks() as usize, lengths.len());
             for nth in 0..5 {
-                let is_chunk = |len: &usize| head.is_chunk(nth, &vec![7; *len]);
+                let is_chunk = |len: &usize| header.is_valid_chunk(nth, &vec![7; *len]);
                 let found: Vec<usize> = (1..6).filter(is_chunk).collect();
                 let expected = lengths.get(nth as usize).copied();
                 assert_eq!(found, Vec::from_iter(expected), "{nth} of {bytes}");
@@ -150,25 +150,25 @@ mod tests {
 
     #[test]
     fn small_single_chunk_payload_is_inlined() {
-        assert!(head(8, 8).inline.is_some());
-        assert!(head(9, 8).inline.is_none());
-        assert!(head(INLINE_BYTES + 1, 1 << 20).inline.is_none());
+        assert!(header(8, 8).inline.is_some());
+        assert!(header(9, 8).inline.is_none());
+        assert!(header(MAX_INLINE_BYTES + 1, 1 << 20).inline.is_none());
     }
 
     #[test]
     fn inconsistent_header_is_rejected() {
-        let sound = head(9, 8);
-        let read = |head: &Head| Head::decode(&head.encode());
-        assert_eq!(read(&sound), Some(sound.clone()));
-        let changes: [fn(&mut Head); 5] = [
-            |head| head.bytes = 0,
-            |head| head.chunk_bytes = 0,
-            |head| (head.bytes, head.chunk_bytes) = (u64::MAX, 1),
-            |head| head.inline = Some(vec![7; 8].into()),
-            |head| head.inline = Some(vec![7; 9].into()),
+        let valid = header(9, 8);
+        let read = |header: &Header| Header::decode(&header.encode());
+        assert_eq!(read(&valid), Some(valid.clone()));
+        let changes: [fn(&mut Header); 5] = [
+            |header| header.bytes = 0,
+            |header| header.chunk_bytes = 0,
+            |header| (header.bytes, header.chunk_bytes) = (u64::MAX, 1),
+            |header| header.inline = Some(vec![7; 8].into()),
+            |header| header.inline = Some(vec![7; 9].into()),
         ];
         for (nth, change) in changes.iter().enumerate() {
-            let mut changed = sound.clone();
+            let mut changed = valid.clone();
             change(&mut changed);
             assert_eq!(read(&changed), None, "{nth}");
         }

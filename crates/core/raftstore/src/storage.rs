@@ -18,21 +18,21 @@ use crate::{
     contents::{self, Inconsistency, RegionRows},
     peer::snapshot,
     rows::{self, ApplyState, Content, LogRun, PeerState, RaftState, RegionState},
-    rules::{CORRECT, Flush, OwnRow, Rules},
+    rules::{CORRECT, Flush, PeerRow, Rules},
     sessions,
 };
 
 /// A new region's log starts after this position, as if 5 entries of term 5 had been compacted
 /// (TinyKV's `RaftInitLogIndex` and `RaftInitLogTerm`). This forces any peer that joins later to
 /// start from a snapshot.
-pub(crate) const INITIAL: LogPosition = LogPosition {
+pub(crate) const INITIAL_POSITION: LogPosition = LogPosition {
     index: LogIndex::new(5),
     term: Term::new(5),
 };
 
 /// The changes batched for the next write.
 #[derive(Debug, Clone, Default, Serialize)]
-pub(crate) struct Collected {
+pub(crate) struct PendingWrite {
     /// The number of the last collected Ready. Zero if there is none.
     number: u64,
     /// Whether the term or vote changed. A change to the commit index alone needs no write.
@@ -84,7 +84,7 @@ pub(crate) struct PeerStorage {
     runs: SortedSet<LogIndex>,
     /// Whether there may be log rows up to `apply.truncated` that must be deleted.
     is_compacted: bool,
-    collected: Collected,
+    pending: PendingWrite,
 }
 
 impl PeerStorage {
@@ -98,30 +98,30 @@ impl PeerStorage {
         }
     }
 
-    /// Creates the storage for a new region, starting at [`INITIAL`]. If a message created the peer
-    /// before the split did, `vote_state` holds that peer's term and vote.
+    /// Creates the storage for a new region, starting at [`INITIAL_POSITION`]. If a message
+    /// created the peer before the split did, `vote_state` holds that peer's term and vote.
     pub(crate) fn new_region(region: RegionId, vote_state: HardState) -> Self {
-        let is_newer = vote_state.term > INITIAL.term;
+        let is_newer = vote_state.term > INITIAL_POSITION.term;
         let hard_state = HardState {
-            term: vote_state.term.max(INITIAL.term),
+            term: vote_state.term.max(INITIAL_POSITION.term),
             vote: vote_state.vote.filter(|_| is_newer),
-            commit: INITIAL.index,
+            commit: INITIAL_POSITION.index,
         };
         let apply = ApplyState {
-            applied: INITIAL.index,
-            truncated: INITIAL,
+            applied: INITIAL_POSITION.index,
+            truncated: INITIAL_POSITION,
             truncated_hash: 0,
         };
         Self {
             rules: &CORRECT,
             region,
             hard_state,
-            last: INITIAL,
+            last: INITIAL_POSITION,
             apply,
-            written_commit: INITIAL.index,
+            written_commit: INITIAL_POSITION.index,
             runs: SortedSet::new(),
             is_compacted: false,
-            collected: Collected::default(),
+            pending: PendingWrite::default(),
         }
     }
 
@@ -144,7 +144,7 @@ impl PeerStorage {
             written_commit: LogIndex::ZERO,
             runs: SortedSet::new(),
             is_compacted: false,
-            collected: Collected::default(),
+            pending: PendingWrite::default(),
         }
     }
 
@@ -158,22 +158,22 @@ impl PeerStorage {
     }
 
     /// Returns the operations that delete the peer's non-data rows and write its tombstone.
-    pub(crate) fn removal(&self, tombstone: RegionState) -> Vec<RowOp> {
+    pub(crate) fn destroy_ops(&self, tombstone: RegionState) -> Vec<RowOp> {
         let region = self.region;
-        let own = [
-            (OwnRow::RaftLog, self.log_removal()),
+        let candidates = [
+            (PeerRow::RaftLog, self.delete_log_op()),
             (
-                OwnRow::RaftState,
+                PeerRow::RaftState,
                 RowOp::Delete(RowKey::RaftState { region }),
             ),
             (
-                OwnRow::ApplyState,
+                PeerRow::ApplyState,
                 RowOp::Delete(RowKey::ApplyState { region }),
             ),
-            (OwnRow::Session, sessions::removal(region)),
-            (OwnRow::Snapshot, snapshot::removal(region)),
+            (PeerRow::Session, sessions::delete_op(region)),
+            (PeerRow::Snapshot, snapshot::delete_op(region)),
         ];
-        let deleted = own
+        let deleted = candidates
             .into_iter()
             .filter(|(row, _)| (self.rules.is_deleted_with_peer)(*row));
         let mut ops: Vec<RowOp> = deleted.map(|(_, op)| op).collect();
@@ -181,7 +181,7 @@ impl PeerStorage {
         ops
     }
 
-    fn log_removal(&self) -> RowOp {
+    fn delete_log_op(&self) -> RowOp {
         let key = |region| RowKey::RaftLog {
             region,
             first: LogIndex::ZERO,
@@ -194,7 +194,7 @@ impl PeerStorage {
 
     /// Resets the log to a snapshot, discarding any batched entries.
     pub(crate) fn reset(&mut self, last: LogPosition, prefix_hash: u64) {
-        self.collected.entries.clear();
+        self.pending.entries.clear();
         self.runs.clear();
         self.last = last;
         self.apply = ApplyState {
@@ -209,8 +209,8 @@ impl PeerStorage {
     /// sessions. The caller adds the new rows.
     pub(crate) fn reset_ops(&self) -> Vec<RowOp> {
         vec![
-            self.log_removal(),
-            sessions::removal(self.region),
+            self.delete_log_op(),
+            sessions::delete_op(self.region),
             self.apply_state_op(),
         ]
     }
@@ -225,16 +225,16 @@ impl PeerStorage {
 
     /// Starts a barrier: the region continues only after these rows are durable. They contain the
     /// applied index `applied`.
-    pub(crate) fn stage(&mut self, applied: LogIndex, ops: Vec<RowOp>, event: EventId) {
+    pub(crate) fn stage_barrier(&mut self, applied: LogIndex, ops: Vec<RowOp>, event: EventId) {
         assert!(
-            self.collected.barrier.is_none(),
-            "{}: a second barrier while one waits",
+            self.pending.barrier.is_none(),
+            "{}: a barrier is already staged",
             self.region
         );
-        if self.collected.number == 0 {
-            self.collected.cause = event;
+        if self.pending.number == 0 {
+            self.pending.cause = event;
         }
-        self.collected.barrier = Some((applied, ops));
+        self.pending.barrier = Some((applied, ops));
     }
 
     /// Returns the operations that flush the data with the applied index and delete compacted log
@@ -280,7 +280,7 @@ impl PeerStorage {
         };
         let missing = |name| stop(Inconsistency::Missing(name));
         let state = rows.region.as_ref().map(|state| state.state);
-        if state == Some(PeerState::Uninitialised) {
+        if state == Some(PeerState::Uninitialized) {
             let vote_state = rows.raft.map(|raft| raft.hard_state).unwrap_or_default();
             return Ok((Self::uninitialized(region, vote_state), Vec::new()));
         }
@@ -299,7 +299,7 @@ impl PeerStorage {
             written_commit: raft.hard_state.commit,
             runs: rows.runs.keys().copied().collect(),
             is_compacted: false,
-            collected: Collected::default(),
+            pending: PendingWrite::default(),
         };
         Ok((storage, entries))
     }
@@ -329,7 +329,7 @@ impl PeerStorage {
 
     /// Adds a Ready to the next write. `entries` overwrite the log starting at their first index.
     /// `messages` are held until the write is durable.
-    pub(crate) fn collect(
+    pub(crate) fn add_ready(
         &mut self,
         number: u64,
         hard_state: Option<HardState>,
@@ -337,15 +337,15 @@ impl PeerStorage {
         messages: &mut Vec<Message>,
         event: EventId,
     ) {
-        let collected = &mut self.collected;
-        if collected.number == 0 {
-            collected.cause = event;
+        let pending = &mut self.pending;
+        if pending.number == 0 {
+            pending.cause = event;
         }
-        collected.number = number;
-        collected.messages.append(messages);
+        pending.number = number;
+        pending.messages.append(messages);
         if let Some(new) = hard_state {
             let old = self.hard_state;
-            collected.vote |= new.term != old.term || new.vote != old.vote;
+            pending.vote |= new.term != old.term || new.vote != old.vote;
             self.hard_state = new;
         }
         let (Some(first), Some(last)) = (entries.first(), entries.last()) else {
@@ -360,55 +360,55 @@ impl PeerStorage {
             self.last.index
         );
         self.last = (self.rules.end_of_log)(self.last, last.position());
-        let keep = collected
+        let keep = pending
             .entries
             .partition_point(|entry| entry.index < first.index);
-        collected.entries.truncate(keep);
-        collected.entries.extend(entries);
+        pending.entries.truncate(keep);
+        pending.entries.extend(entries);
     }
 
     /// Holds back messages until the next write is durable. Returns `false`, leaving `messages`
     /// untouched, if no Ready is batched.
     pub(crate) fn hold_messages(&mut self, number: u64, messages: &mut Vec<Message>) -> bool {
-        let collected = &mut self.collected;
-        if collected.number == 0 {
+        let pending = &mut self.pending;
+        if pending.number == 0 {
             return false;
         }
-        collected.number = number;
-        collected.messages.append(messages);
+        pending.number = number;
+        pending.messages.append(messages);
         true
     }
 
     /// Whether a Ready or a barrier is waiting for the next write.
     pub(crate) const fn is_urgent(&self) -> bool {
-        self.collected.number > 0 || self.has_barrier()
+        self.pending.number > 0 || self.has_barrier()
     }
 
     /// Whether a barrier is staged for the next write.
     pub(crate) const fn has_barrier(&self) -> bool {
-        self.collected.barrier.is_some()
+        self.pending.barrier.is_some()
     }
 
     /// Appends rows to the staged barrier, if there is one.
     pub(crate) fn extend_barrier(&mut self, more: Vec<RowOp>) {
-        if let Some((_, ops)) = &mut self.collected.barrier {
+        if let Some((_, ops)) = &mut self.pending.barrier {
             ops.extend(more);
         }
     }
 
     /// Queues rows that no message depends on.
     pub(crate) fn add_rows(&mut self, rows: Vec<RowOp>) {
-        self.collected.rows.extend(rows);
+        self.pending.rows.extend(rows);
     }
 
     /// Whether rows from `add_rows` are queued for the next write.
     pub(crate) fn has_rows(&self) -> bool {
-        !self.collected.rows.is_empty()
+        !self.pending.rows.is_empty()
     }
 
     /// Removes and returns the rows of the staged barrier.
     pub(crate) fn take_barrier(&mut self) -> Vec<RowOp> {
-        let barrier = self.collected.barrier.take();
+        let barrier = self.pending.barrier.take();
         barrier.map(|(_, ops)| ops).unwrap_or_default()
     }
 
@@ -425,25 +425,25 @@ impl PeerStorage {
         flush: Option<(LogIndex, Vec<RowOp>)>,
         event: EventId,
     ) -> Option<(Vec<RowOp>, InFlight)> {
-        let mut collected = std::mem::take(&mut self.collected);
+        let mut pending = std::mem::take(&mut self.pending);
         // Several Readys are merged into one write. If the term changed between them, the earlier
         // term's state is never persisted, so the messages that depend on it must not be sent.
         let term = self.hard_state.term;
-        collected.messages.retain(|message| message.term >= term);
-        let has_no_ready = collected.number == 0;
-        let is_barrier = collected.barrier.is_some();
-        let mut ops = collected.rows;
-        let barrier = collected.barrier.map(|(applied, rows)| {
+        pending.messages.retain(|message| message.term >= term);
+        let has_no_ready = pending.number == 0;
+        let is_barrier = pending.barrier.is_some();
+        let mut ops = pending.rows;
+        let barrier = pending.barrier.map(|(applied, rows)| {
             ops.extend(rows);
             applied
         });
         let flushes = flush.as_ref().map(|(applied, _)| *applied).max(barrier);
-        let has_entries = !collected.entries.is_empty();
+        let has_entries = !pending.entries.is_empty();
         if has_entries {
-            self.log_ops(collected.entries, &mut ops);
+            self.log_ops(pending.entries, &mut ops);
         }
         let is_above_commit = flushes > Some(self.written_commit);
-        if has_entries || collected.vote || is_barrier || is_above_commit {
+        if has_entries || pending.vote || is_barrier || is_above_commit {
             ops.push(self.raft_state_op());
             self.written_commit = self.hard_state.commit;
         }
@@ -463,13 +463,13 @@ impl PeerStorage {
         }
         let in_flight = InFlight {
             creates: false,
-            number: collected.number,
-            messages: collected.messages,
+            number: pending.number,
+            messages: pending.messages,
             flushes,
             cause: if has_no_ready && !is_barrier {
                 event
             } else {
-                collected.cause
+                pending.cause
             },
             is_barrier,
         };

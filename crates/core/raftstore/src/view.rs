@@ -8,12 +8,12 @@ use types::{
 };
 
 use crate::{
-    peer::{Peer, read_proposal},
+    peer::{Peer, decode_proposal},
     store::Store,
 };
 
 /// The maximum number of log entries, and of key-value pairs, in a peer's view.
-const VIEW_ITEMS_MAX: u64 = 1_024;
+const MAX_VIEW_ITEMS: u64 = 1_024;
 
 impl Store {
     /// Iterates over the local regions and their Raft cores. A region's peer list is empty until
@@ -42,16 +42,16 @@ impl Store {
 fn peer_view(peer: &Peer, heartbeat_ticks: u32) -> PeerView {
     let raft = &peer.raft;
     let log = raft.log();
-    let shown_from = LogIndex::new((log.last_index().get() + 1).saturating_sub(VIEW_ITEMS_MAX));
+    let shown_from = LogIndex::new((log.last_index().get() + 1).saturating_sub(MAX_VIEW_ITEMS));
     let newest = log.entries(shown_from.max(log.first_index()), log.last_index());
     let entry_view = |entry: &types::raft::Entry| LogEntryView {
         entry: entry.clone(),
-        proposal: read_proposal(entry),
+        proposal: decode_proposal(entry),
     };
-    let data = peer.data.all().take(VIEW_ITEMS_MAX as usize);
+    let data = peer.data.iter().take(MAX_VIEW_ITEMS as usize);
     PeerView {
         region: peer.region.clone(),
-        peer: peer.name.id,
+        peer: peer.meta.id,
         role: raft.role(),
         leader: raft.leader(),
         hard_state: raft.hard_state(),

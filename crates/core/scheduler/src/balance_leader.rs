@@ -11,11 +11,13 @@ use types::{
 use crate::{operators::Operators, region::RegionInfo, rng::Rng, rules::Rules, steps::PlanContext};
 
 /// The maximum number of concurrent leader transfers (TinyKV: `LeaderScheduleLimit`).
-pub const LIMIT: usize = 4;
+pub const MAX_LEADER_TRANSFERS: usize = 4;
 
+/// A planned leadership transfer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Transfer {
     pub region: RegionId,
+    /// The follower that becomes the leader.
     pub to: PeerMeta,
 }
 
@@ -29,7 +31,7 @@ pub fn plan(
     operators: &Operators,
     rng: &mut Rng,
 ) -> Option<Transfer> {
-    if operators.count(&[OperatorReason::BalanceLeader]) >= LIMIT {
+    if operators.count(&[OperatorReason::BalanceLeader]) >= MAX_LEADER_TRANSFERS {
         return None;
     }
     let stores = ctx.cluster.stores().iter();
@@ -40,63 +42,65 @@ pub fn plan(
     sort::ascending(&mut stores);
     let ends = stores.iter().rev().zip(stores.iter());
     ends.flat_map(|(most, fewest)| [(most.1, true), (fewest.1, false)])
-        .find_map(|(store, gives)| {
-            if gives {
-                out_of(ctx, rules, operators, rng, store)
+        .find_map(|(store, is_source)| {
+            if is_source {
+                plan_transfer_from(ctx, rules, operators, rng, store)
             } else {
-                into(ctx, rules, operators, rng, store)
+                plan_transfer_to(ctx, rules, operators, rng, store)
             }
         })
 }
 
-fn out_of(
+fn plan_transfer_from(
     ctx: &PlanContext<'_>,
     rules: &Rules,
     operators: &Operators,
     rng: &mut Rng,
     from: StoreId,
 ) -> Option<Transfer> {
-    let led: Vec<RegionId> = ctx.cluster.map().on(from)?.leaders().collect();
-    let info = pick(ctx, operators, rng, led)?;
+    let led: Vec<RegionId> = ctx.cluster.map().regions_on(from)?.leaders().collect();
+    let info = pick_region(ctx, operators, rng, led)?;
     let mut followers: Vec<PeerMeta> = info.followers().collect();
     sort::by_key(&mut followers, |peer| {
-        (leaders(ctx, peer.store), peer.store)
+        (leader_count(ctx, peer.store), peer.store)
     });
-    let mut worth = followers.into_iter().filter(|to| {
-        let more = (rules.is_worth_leading)(leaders(ctx, from), leaders(ctx, to.store));
-        more && ctx.can_lead(info, *to)
+    let mut targets = followers.into_iter().filter(|to| {
+        let should_transfer =
+            (rules.should_transfer_leader)(leader_count(ctx, from), leader_count(ctx, to.store));
+        should_transfer && ctx.can_lead(info, *to)
     });
-    worth.next().map(|to| Transfer {
+    targets.next().map(|to| Transfer {
         region: info.id(),
         to,
     })
 }
 
-fn into(
+fn plan_transfer_to(
     ctx: &PlanContext<'_>,
     rules: &Rules,
     operators: &Operators,
     rng: &mut Rng,
     to: StoreId,
 ) -> Option<Transfer> {
-    let followed: Vec<RegionId> = ctx.cluster.map().on(to)?.followers().collect();
-    let info = pick(ctx, operators, rng, followed)?;
+    let followed: Vec<RegionId> = ctx.cluster.map().regions_on(to)?.followers().collect();
+    let info = pick_region(ctx, operators, rng, followed)?;
     let from = info.leader_store()?;
-    let is_worth = (rules.is_worth_leading)(leaders(ctx, from), leaders(ctx, to));
+    let should_transfer =
+        (rules.should_transfer_leader)(leader_count(ctx, from), leader_count(ctx, to));
     let to = info.region.peer_on(to)?;
-    (is_worth && ctx.can_lead(info, to)).then_some(Transfer {
+    (should_transfer && ctx.can_lead(info, to)).then_some(Transfer {
         region: info.id(),
         to,
     })
 }
 
-fn leaders(ctx: &PlanContext<'_>, store: StoreId) -> u64 {
+fn leader_count(ctx: &PlanContext<'_>, store: StoreId) -> u64 {
     let store = ctx.cluster.stores().get(store);
     store.map_or(0, |store| store.status.leaders)
 }
 
 /// Picks a random region whose peers are all healthy and that has no operator.
-fn pick<'a>(
+fn pick_region<'a>(
     ctx: &PlanContext<'a>,
     operators: &Operators,
     rng: &mut Rng,

@@ -16,12 +16,15 @@ use crate::{
 };
 
 /// The maximum number of concurrent replica moves (TinyKV: `RegionScheduleLimit`).
-pub const LIMIT: usize = 2_048;
+pub const MAX_REPLICA_MOVES: usize = 2_048;
 
+/// A planned move of one replica between stores.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Move {
     pub region: RegionId,
+    /// The store that loses the replica.
     pub from: StoreId,
+    /// The store that gains the replica.
     pub to: StoreId,
 }
 
@@ -35,21 +38,21 @@ pub fn plan(
     operators: &Operators,
     rng: &mut Rng,
 ) -> Option<Move> {
-    if operators.count(&[OperatorReason::BalanceRegion]) >= LIMIT {
+    if operators.count(&[OperatorReason::BalanceRegion]) >= MAX_REPLICA_MOVES {
         return None;
     }
     let stores = ctx.cluster.stores().iter();
     let stores = stores.filter(|store| store.is_schedulable(ctx.options, ctx.now));
     let mut stores: Vec<(u64, StoreId)> = stores
         .map(|store| {
-            let (comes, goes) = operators.influence(ctx.cluster, store.id);
-            let size = store.status.region_size.saturating_add(comes);
-            (size.saturating_sub(goes), store.id)
+            let (incoming, outgoing) = operators.influence(ctx.cluster, store.id);
+            let size = store.status.region_size.saturating_add(incoming);
+            (size.saturating_sub(outgoing), store.id)
         })
         .collect();
     sort::ascending(&mut stores);
     stores.iter().rev().find_map(|(source, from)| {
-        let info = pick(ctx, operators, rng, *from)?;
+        let info = pick_region(ctx, operators, rng, *from)?;
         let is_target =
             |store: StoreId| info.region.peer_on(store).is_none() && ctx.can_receive(store);
         let (target, to) = stores.iter().find(|(_, store)| is_target(*store))?;
@@ -58,8 +61,8 @@ pub fn plan(
             target: *target,
             region: info.weight(),
         };
-        let is_worth = (rules.is_worth_moving)(&check) == MoveVerdict::Worth;
-        is_worth.then_some(Move {
+        let should_move = (rules.is_worth_moving)(&check) == MoveVerdict::Worth;
+        should_move.then_some(Move {
             region: info.id(),
             from: *from,
             to: *to,
@@ -69,14 +72,14 @@ pub fn plan(
 
 /// Picks a random region on `store`, preferring pending peers, then followers, then leaders. Skips
 /// regions with the wrong number of replicas, which `repair` handles.
-fn pick<'a>(
+fn pick_region<'a>(
     ctx: &PlanContext<'a>,
     operators: &Operators,
     rng: &mut Rng,
     store: StoreId,
 ) -> Option<&'a RegionInfo> {
     let map = ctx.cluster.map();
-    let of_store = map.on(store)?;
+    let store_regions = map.regions_on(store)?;
     let is_free = |id: &RegionId| {
         map.get(*id).is_some_and(|info| {
             info.region.peers.len() as u64 == ctx.options.max_replicas
@@ -91,7 +94,7 @@ fn pick<'a>(
         |it| it.leaders().collect(),
     ];
     kinds.iter().find_map(|kind| {
-        let free: Vec<RegionId> = kind(of_store).into_iter().filter(is_free).collect();
+        let free: Vec<RegionId> = kind(store_regions).into_iter().filter(is_free).collect();
         map.get(rng.pick(&free)?)
     })
 }

@@ -20,7 +20,7 @@ use crate::{
     rng::Rng,
     rows::{self, LoadedRows},
     rules::{CORRECT, RuleRegistry, Rules},
-    scheduler::{Scheduler, validated},
+    scheduler::{Scheduler, clamp_options},
 };
 
 impl Scheduler {
@@ -79,17 +79,17 @@ impl Scheduler {
         let mut scheduler = Self {
             id: config.store,
             incarnation: config.incarnation,
-            options: validated(config.scheduler),
+            options: clamp_options(config.scheduler),
             rules: None,
             table: &CORRECT,
             rule_registry,
             now,
             started: now,
-            heard_at: now,
+            last_seen_at: now,
             cluster: Cluster::default(),
             ids: Ids::starting_at(1),
             operators: Operators::default(),
-            unwanted: SortedMap::new(),
+            orphan_peers: SortedMap::new(),
             split_parents: SortedMap::new(),
             rng: Rng::new(config.seed),
             timers: PatrolTimers::starting_at(now),

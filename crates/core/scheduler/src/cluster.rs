@@ -42,20 +42,23 @@ pub struct Cluster {
     stores: Stores,
     /// The highest leader term of each region that has sent a heartbeat since the scheduler
     /// started.
-    heard: SortedMap<RegionId, Term>,
+    leader_terms: SortedMap<RegionId, Term>,
 }
 
 impl Cluster {
+    /// The known regions.
     #[must_use]
     pub const fn map(&self) -> &ClusterMap {
         &self.map
     }
 
+    /// The known stores.
     #[must_use]
     pub const fn stores(&self) -> &Stores {
         &self.stores
     }
 
+    /// Mutable access to the known stores.
     pub const fn stores_mut(&mut self) -> &mut Stores {
         &mut self.stores
     }
@@ -63,7 +66,7 @@ impl Cluster {
     /// Whether `region` has sent a heartbeat since the scheduler started.
     #[must_use]
     pub fn has_heartbeat(&self, region: RegionId) -> bool {
-        self.heard.contains_key(&region)
+        self.leader_terms.contains_key(&region)
     }
 
     /// Processes a region heartbeat from the leader of `term`, and updates the statistics of all
@@ -87,7 +90,7 @@ impl Cluster {
             known: self.map.get(info.id()).map(RegionInfo::epoch),
             overlapped: &overlapped,
             term,
-            known_term: self.heard.get(&info.id()).copied(),
+            known_term: self.leader_terms.get(&info.id()).copied(),
         };
         let region = info.id();
         match (rules.check_heartbeat)(&check) {
@@ -109,7 +112,7 @@ impl Cluster {
                 });
             }
         }
-        self.heard.insert(region, term);
+        self.leader_terms.insert(region, term);
         Ok(self.put(info, now))
     }
 
@@ -120,9 +123,9 @@ impl Cluster {
         };
         let mut touched: SortedSet<StoreId> = stores_of(&info).into_iter().collect();
         let displaced = self.map.put(info);
-        for gone in &displaced.evicted {
-            self.heard.remove(&gone.id());
-            touched.extend(stores_of(gone));
+        for evicted in &displaced.evicted {
+            self.leader_terms.remove(&evicted.id());
+            touched.extend(stores_of(evicted));
         }
         touched.extend(displaced.before.iter().flat_map(stores_of));
         for store in touched {
@@ -135,19 +138,19 @@ impl Cluster {
     /// 80% of all regions, and 80% of the regions on each store.
     #[must_use]
     pub fn has_enough_heartbeats(&self) -> bool {
-        let is_enough = |heard: u64, all: u64| heard * 5 >= all * 4;
-        let mut of_store: SortedMap<StoreId, (u64, u64)> = SortedMap::new();
+        let is_enough = |reported: u64, total: u64| reported * 5 >= total * 4;
+        let mut per_store: SortedMap<StoreId, (u64, u64)> = SortedMap::new();
         for info in self.map.iter() {
-            let is_heard = u64::from(self.has_heartbeat(info.id()));
+            let has_reported = u64::from(self.has_heartbeat(info.id()));
             for peer in &info.region.peers {
-                let counts = of_store.entry(peer.store).or_default();
-                counts.0 += is_heard;
+                let counts = per_store.entry(peer.store).or_default();
+                counts.0 += has_reported;
                 counts.1 += 1;
             }
         }
-        is_enough(self.heard.len() as u64, self.map.len() as u64)
-            && of_store
+        is_enough(self.leader_terms.len() as u64, self.map.len() as u64)
+            && per_store
                 .values()
-                .all(|(heard, all)| is_enough(*heard, *all))
+                .all(|(reported, total)| is_enough(*reported, *total))
     }
 }

@@ -25,6 +25,7 @@ pub struct StoreRegions {
 }
 
 impl StoreRegions {
+    /// The regions in which the store's peer is the leader.
     pub fn leaders(&self) -> impl Iterator<Item = RegionId> {
         self.leaders.iter().copied()
     }
@@ -34,6 +35,7 @@ impl StoreRegions {
         self.followers.iter().copied()
     }
 
+    /// The regions in which the store's peer is a learner.
     pub fn learners(&self) -> impl Iterator<Item = RegionId> {
         self.learners.iter().copied()
     }
@@ -43,7 +45,7 @@ impl StoreRegions {
         self.pending.iter().copied()
     }
 
-    /// The store's region counts and total sizes.
+    /// The store's region counts and total sizes in bytes.
     #[must_use]
     pub fn status(&self) -> StoreStatus {
         let count = |set: &SortedSet<RegionId>| set.len() as u64;
@@ -80,16 +82,19 @@ pub struct ClusterMap {
 }
 
 impl ClusterMap {
+    /// The number of regions.
     #[must_use]
     pub fn len(&self) -> usize {
         self.regions.len()
     }
 
+    /// Whether no region is known.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.regions.is_empty()
     }
 
+    /// Returns the region with this ID, if it is known.
     #[must_use]
     pub fn get(&self, id: RegionId) -> Option<&RegionInfo> {
         self.regions.get(&id)
@@ -121,15 +126,18 @@ impl ClusterMap {
         self.regions.range(above).map(|(_, info)| info)
     }
 
+    /// Returns the regions with a peer on `store`, or `None` if there are none.
     #[must_use]
-    pub fn on(&self, store: StoreId) -> Option<&StoreRegions> {
+    pub fn regions_on(&self, store: StoreId) -> Option<&StoreRegions> {
         self.by_store.get(&store)
     }
 
-    /// A store's region counts and total sizes.
+    /// A store's region counts and total sizes in bytes. All zero for an unknown store.
     #[must_use]
     pub fn status_of(&self, store: StoreId) -> StoreStatus {
-        self.on(store).map(StoreRegions::status).unwrap_or_default()
+        self.regions_on(store)
+            .map(StoreRegions::status)
+            .unwrap_or_default()
     }
 
     /// All regions that overlap the range of `region`, including itself.
@@ -158,48 +166,49 @@ impl ClusterMap {
             self.overlapping(&info.region).map(RegionInfo::id).collect();
         let evicted = overlapped.iter().filter_map(|id| self.remove(*id));
         let evicted = evicted.collect();
-        self.index(&info);
+        self.add_to_store_index(&info);
         self.by_start.insert(info.region.start.clone(), info.id());
         self.regions.insert(info.id(), info);
         Displaced { before, evicted }
     }
 
+    /// Removes and returns a region, leaving a gap in the key space.
     pub fn remove(&mut self, id: RegionId) -> Option<RegionInfo> {
         let info = self.regions.remove(&id)?;
         self.by_start.remove(&info.region.start);
         for peer in &info.region.peers {
-            let Some(of_store) = self.by_store.get_mut(&peer.store) else {
+            let Some(store_regions) = self.by_store.get_mut(&peer.store) else {
                 continue;
             };
-            of_store.pending.remove(&id);
-            of_store.learners.remove(&id);
-            of_store.followers.remove(&id);
-            of_store.region_size = of_store.region_size.saturating_sub(info.weight());
-            if of_store.leaders.remove(&id) {
-                of_store.leader_size = of_store.leader_size.saturating_sub(info.weight());
+            store_regions.pending.remove(&id);
+            store_regions.learners.remove(&id);
+            store_regions.followers.remove(&id);
+            store_regions.region_size = store_regions.region_size.saturating_sub(info.weight());
+            if store_regions.leaders.remove(&id) {
+                store_regions.leader_size = store_regions.leader_size.saturating_sub(info.weight());
             }
-            if of_store.is_empty() {
+            if store_regions.is_empty() {
                 self.by_store.remove(&peer.store);
             }
         }
         Some(info)
     }
 
-    fn index(&mut self, info: &RegionInfo) {
+    fn add_to_store_index(&mut self, info: &RegionInfo) {
         let id = info.id();
         for peer in &info.region.peers {
-            let of_store = self.by_store.entry(peer.store).or_default();
-            of_store.region_size = of_store.region_size.saturating_add(info.weight());
+            let store_regions = self.by_store.entry(peer.store).or_default();
+            store_regions.region_size = store_regions.region_size.saturating_add(info.weight());
             if info.leader.map(|leader| leader.id) == Some(peer.id) {
-                of_store.leaders.insert(id);
-                of_store.leader_size = of_store.leader_size.saturating_add(info.weight());
+                store_regions.leaders.insert(id);
+                store_regions.leader_size = store_regions.leader_size.saturating_add(info.weight());
             } else if info.is_learner(peer.id) {
-                of_store.learners.insert(id);
+                store_regions.learners.insert(id);
             } else {
-                of_store.followers.insert(id);
+                store_regions.followers.insert(id);
             }
             if info.is_pending(peer.id) {
-                of_store.pending.insert(id);
+                store_regions.pending.insert(id);
             }
         }
     }

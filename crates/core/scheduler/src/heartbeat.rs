@@ -10,10 +10,15 @@ use types::{
 use crate::refused::Refused;
 
 /// The maximum number of peers per region.
-pub const PEERS_MAX: usize = 64;
+pub const MAX_PEERS: usize = 64;
 
-/// Rejects a heartbeat that no correct leader would send. `id_max` is the largest valid ID.
-pub fn check(heartbeat: &RegionHeartbeat, from: StoreId, id_max: u64) -> Result<(), Refused> {
+/// Rejects a heartbeat that no correct leader would send. `max_id` is the largest valid ID.
+///
+/// # Errors
+///
+/// Returns the first problem found: malformed region metadata, a leader that is not a voter on
+/// store `from`, or a pending peer or learner that is not a member.
+pub fn check(heartbeat: &RegionHeartbeat, from: StoreId, max_id: u64) -> Result<(), Refused> {
     let RegionHeartbeat {
         region,
         leader,
@@ -21,36 +26,36 @@ pub fn check(heartbeat: &RegionHeartbeat, from: StoreId, id_max: u64) -> Result<
         learners,
         ..
     } = heartbeat;
-    check_shape(region, id_max)?;
+    check_region(region, max_id)?;
     if leader.store != from || region.peer(leader.id) != Some(*leader) {
         return Err(Refused::BadLeader);
     }
     if learners.contains(&leader.id) {
         return Err(Refused::BadLeader);
     }
-    let is_stranger = |id: &PeerId| region.peer(*id).is_none();
-    if pending.iter().any(is_stranger) || learners.iter().any(is_stranger) {
+    let is_unknown = |id: &PeerId| region.peer(*id).is_none();
+    if pending.iter().any(is_unknown) || learners.iter().any(is_unknown) {
         return Err(Refused::UnknownMember);
     }
     Ok(())
 }
 
-/// Rejects malformed region metadata. `id_max` is the largest valid ID.
-pub(crate) fn check_shape(region: &Region, id_max: u64) -> Result<(), Refused> {
+/// Rejects malformed region metadata. `max_id` is the largest valid ID.
+pub(crate) fn check_region(region: &Region, max_id: u64) -> Result<(), Refused> {
     if region.peers.is_empty() {
         return Err(Refused::NoPeers);
     }
-    if region.peers.len() > PEERS_MAX {
+    if region.peers.len() > MAX_PEERS {
         return Err(Refused::TooManyPeers);
     }
     if !region.end.is_empty() && region.start >= region.end {
         return Err(Refused::EmptyRange);
     }
-    let is_id = |id: u64| (1..=id_max).contains(&id);
+    let is_valid_id = |id: u64| (1..=max_id).contains(&id);
     let ids = region.peers.iter().map(|peer| (peer.id.get(), peer.store));
-    let mut ids = ids.map(|(peer, store)| is_id(peer) && is_id(store.get()));
+    let mut ids = ids.map(|(peer, store)| is_valid_id(peer) && is_valid_id(store.get()));
     let epoch = region.epoch;
-    if !is_id(region.id.get()) || !ids.all(|good| good) {
+    if !is_valid_id(region.id.get()) || !ids.all(|is_valid| is_valid) {
         return Err(Refused::OutOfRange);
     }
     if epoch.conf_ver > MAX_SAFE || epoch.version > MAX_SAFE {
@@ -59,7 +64,7 @@ pub(crate) fn check_shape(region: &Region, id_max: u64) -> Result<(), Refused> {
     let peers: SortedSet<_> = region.peers.iter().map(|peer| peer.id).collect();
     let stores: SortedSet<_> = region.peers.iter().map(|peer| peer.store).collect();
     if peers.len() < region.peers.len() || stores.len() < region.peers.len() {
-        return Err(Refused::DoublePeer);
+        return Err(Refused::DuplicatePeer);
     }
     Ok(())
 }

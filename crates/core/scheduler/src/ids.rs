@@ -6,10 +6,10 @@ use types::id::MAX_SAFE;
 use crate::rules::Rules;
 
 /// The number of IDs reserved at a time (TinyKV: `allocStep`).
-pub const BLOCK: u64 = 1_000;
+pub const BLOCK_SIZE: u64 = 1_000;
 /// The largest ID that an incoming message may introduce. It is half of the ID range, so a message
 /// with a huge ID cannot exhaust the allocator.
-pub const SEEN_MAX: u64 = MAX_SAFE / 2;
+pub const MAX_OBSERVED_ID: u64 = MAX_SAFE / 2;
 
 /// The ID allocator. It returns only IDs that are reserved on disk, and resumes past the reserved
 /// range after a crash, so no ID is allocated twice.
@@ -34,6 +34,7 @@ impl Ids {
         }
     }
 
+    /// The next ID to allocate.
     #[must_use]
     pub const fn next(&self) -> u64 {
         self.next
@@ -45,34 +46,36 @@ impl Ids {
         self.reserved_to
     }
 
-    /// The largest valid ID. Above [`SEEN_MAX`], only IDs allocated by this scheduler are valid.
+    /// The largest valid ID. Above [`MAX_OBSERVED_ID`], only IDs allocated by this scheduler are
+    /// valid.
     #[must_use]
-    pub fn id_max(&self) -> u64 {
-        self.next.saturating_sub(1).max(SEEN_MAX)
+    pub fn max_id(&self) -> u64 {
+        self.next.saturating_sub(1).max(MAX_OBSERVED_ID)
     }
 
+    /// Whether the next `count` IDs are reserved on disk.
     #[must_use]
-    pub fn has(&self, rules: &Rules, count: u64) -> bool {
-        (rules.may_hand_out)(self.next, count, self.reserved_to)
+    pub fn can_allocate(&self, rules: &Rules, count: u64) -> bool {
+        (rules.may_allocate)(self.next, count, self.reserved_to)
     }
 
     /// Allocates `count` consecutive IDs and returns the first, or `None` if too few are reserved
     /// on disk.
-    pub fn take(&mut self, rules: &Rules, count: u64) -> Option<u64> {
+    pub fn allocate(&mut self, rules: &Rules, count: u64) -> Option<u64> {
         let end = self.next.checked_add(count);
-        let end = end.filter(|end| *end <= MAX_SAFE && self.has(rules, count))?;
+        let end = end.filter(|end| *end <= MAX_SAFE && self.can_allocate(rules, count))?;
         Some(std::mem::replace(&mut self.next, end))
     }
 
     /// Advances the counter past `id`, which is already in use.
     pub fn observe(&mut self, id: u64) {
-        self.next = self.next.max(id.saturating_add(1).min(SEEN_MAX + 1));
+        self.next = self.next.max(id.saturating_add(1).min(MAX_OBSERVED_ID + 1));
     }
 
     /// Returns the end of the next block to reserve if less than half a block remains.
-    pub fn to_write(&mut self) -> Option<u64> {
-        let end = (self.next + BLOCK).min(MAX_SAFE);
-        let is_low = self.written_to.saturating_sub(self.next) < BLOCK / 2;
+    pub fn next_reservation(&mut self) -> Option<u64> {
+        let end = (self.next + BLOCK_SIZE).min(MAX_SAFE);
+        let is_low = self.written_to.saturating_sub(self.next) < BLOCK_SIZE / 2;
         if !is_low || end <= self.written_to {
             return None;
         }
@@ -81,7 +84,7 @@ impl Ids {
     }
 
     /// Marks the pending reservation as durable, which makes its IDs available.
-    pub const fn durable(&mut self) {
+    pub const fn on_durable(&mut self) {
         self.reserved_to = self.written_to;
     }
 }
@@ -94,40 +97,43 @@ mod tests {
     #[test]
     fn ids_are_not_allocated_until_block_is_durable() {
         let mut ids = Ids::starting_at(7);
-        assert_eq!(ids.take(&CORRECT, 1), None);
-        assert_eq!(ids.to_write(), Some(1_007));
-        assert_eq!(ids.take(&CORRECT, 1), None);
-        ids.durable();
-        assert_eq!(ids.take(&CORRECT, 2), Some(7));
-        assert_eq!(ids.take(&CORRECT, 1), Some(9));
+        assert_eq!(ids.allocate(&CORRECT, 1), None);
+        assert_eq!(ids.next_reservation(), Some(1_007));
+        assert_eq!(ids.allocate(&CORRECT, 1), None);
+        ids.on_durable();
+        assert_eq!(ids.allocate(&CORRECT, 2), Some(7));
+        assert_eq!(ids.allocate(&CORRECT, 1), Some(9));
     }
 
     #[test]
     fn next_block_is_reserved_before_current_runs_out() {
         let mut ids = Ids::starting_at(1);
-        assert_eq!(ids.to_write(), Some(1_001));
-        assert_eq!(ids.to_write(), None);
-        ids.durable();
-        assert_eq!(ids.take(&CORRECT, 500), Some(1));
-        assert_eq!(ids.to_write(), None);
-        assert_eq!(ids.take(&CORRECT, 1), Some(501));
-        assert_eq!(ids.to_write(), Some(1_502));
-        assert_eq!(ids.take(&CORRECT, 500), None);
-        assert_eq!(ids.take(&CORRECT, 499), Some(502));
+        assert_eq!(ids.next_reservation(), Some(1_001));
+        assert_eq!(ids.next_reservation(), None);
+        ids.on_durable();
+        assert_eq!(ids.allocate(&CORRECT, 500), Some(1));
+        assert_eq!(ids.next_reservation(), None);
+        assert_eq!(ids.allocate(&CORRECT, 1), Some(501));
+        assert_eq!(ids.next_reservation(), Some(1_502));
+        assert_eq!(ids.allocate(&CORRECT, 500), None);
+        assert_eq!(ids.allocate(&CORRECT, 499), Some(502));
     }
 
     #[test]
     fn observed_ids_are_skipped_without_overflow() {
         let mut ids = Ids::starting_at(1);
         ids.observe(40);
-        assert_eq!((ids.next(), ids.to_write()), (41, Some(1_041)));
+        assert_eq!((ids.next(), ids.next_reservation()), (41, Some(1_041)));
         ids.observe(MAX_SAFE);
-        assert_eq!(ids.next(), SEEN_MAX + 1);
+        assert_eq!(ids.next(), MAX_OBSERVED_ID + 1);
         let mut ids = Ids::starting_at(MAX_SAFE - 1);
-        assert_eq!(ids.to_write(), Some(MAX_SAFE));
-        ids.durable();
-        assert_eq!(ids.take(&CORRECT, 2), None);
-        assert_eq!(ids.take(&CORRECT, 1), Some(MAX_SAFE - 1));
-        assert_eq!((ids.take(&CORRECT, 1), ids.to_write()), (None, None));
+        assert_eq!(ids.next_reservation(), Some(MAX_SAFE));
+        ids.on_durable();
+        assert_eq!(ids.allocate(&CORRECT, 2), None);
+        assert_eq!(ids.allocate(&CORRECT, 1), Some(MAX_SAFE - 1));
+        assert_eq!(
+            (ids.allocate(&CORRECT, 1), ids.next_reservation()),
+            (None, None)
+        );
     }
 }

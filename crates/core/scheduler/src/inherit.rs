@@ -29,19 +29,21 @@ pub fn steps(
     child: &RegionInfo,
 ) -> Option<Vec<OperatorStep>> {
     let added_peer = added_peer(steps, child)?;
-    let mut own = Vec::new();
+    let mut child_steps = Vec::new();
     let mut removes = false;
     for step in steps {
         match step {
-            OperatorStep::AddPeer { .. } => own.push(OperatorStep::AddPeer { peer: added_peer }),
+            OperatorStep::AddPeer { .. } => {
+                child_steps.push(OperatorStep::AddPeer { peer: added_peer })
+            }
             OperatorStep::AddLearner { .. } => {
-                own.push(OperatorStep::AddLearner { peer: added_peer });
+                child_steps.push(OperatorStep::AddLearner { peer: added_peer });
             }
             OperatorStep::PromoteLearner { .. } => {
-                own.push(OperatorStep::PromoteLearner { peer: added_peer });
+                child_steps.push(OperatorStep::PromoteLearner { peer: added_peer });
             }
             OperatorStep::RemovePeer { peer } => {
-                own.extend(steps::remove_peer(
+                child_steps.extend(steps::remove_peer(
                     ctx,
                     child,
                     peer.store,
@@ -52,5 +54,5 @@ pub fn steps(
             OperatorStep::TransferLeader { .. } | OperatorStep::Split { .. } => {}
         }
     }
-    (removes || child.is_learner(added_peer.id)).then_some(own)
+    (removes || child.is_learner(added_peer.id)).then_some(child_steps)
 }

@@ -47,19 +47,19 @@
 //! let (mut disk, mut output) = (MemoryDisk::new(), Output::default());
 //! let image = DiskImage::default();
 //! let mut scheduler = Scheduler::boot(&config, &image, now, event, &mut output)?;
-//! let write = output.write.take().expect("an empty disk is written at once");
+//! let write = output.write.take().expect("an empty disk is bootstrapped");
 //! disk.apply(&write);
 //!
-//! let question = RouteRequest {
+//! let request = RouteRequest {
 //!     id: RequestId { client: ClientId::new(1), seq: 1 },
 //!     key: b"k".to_vec().into(),
 //! };
 //! let inputs = vec![
 //!     Delivered { event, input: Input::Durable(write.cycle) },
-//!     Delivered { event, input: Input::FindRoute(question) },
+//!     Delivered { event, input: Input::FindRoute(request) },
 //! ];
 //! scheduler.handle(&Envelope { now, inputs }, &mut output);
-//! let route = output.routes[0].route.as_ref().expect("the first region holds every key");
+//! let route = output.routes[0].route.as_ref().expect("the first region covers all keys");
 //! assert_eq!(route.region, config.first_region);
 //! # Ok::<(), types::io::Stop>(())
 //! ```
@@ -93,4 +93,4 @@ mod view;
 
 pub use crate::refused::Refused;
 pub use crate::rows::{fields, rows_view};
-pub use crate::scheduler::{PATROL_MIN_US, Scheduler};
+pub use crate::scheduler::{MIN_PATROL_US, Scheduler};

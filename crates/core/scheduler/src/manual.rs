@@ -75,6 +75,7 @@ pub fn steps(
     }
 }
 
+/// Whether `request` adds a peer and therefore needs a new peer ID.
 #[must_use]
 pub const fn needs_id(request: &OperatorRequest) -> bool {
     matches!(

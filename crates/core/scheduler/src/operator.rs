@@ -24,10 +24,10 @@ pub struct Operator {
     steps: Vec<OperatorStep>,
     /// The in-flight steps of the operators that this one replaced. The region's leader may still
     /// execute them.
-    sent_before: Vec<OperatorStep>,
+    replaced_steps: Vec<OperatorStep>,
     /// The number of completed steps.
     done: u32,
-    made_at: StoreTime,
+    created_at: StoreTime,
     /// The deadline for the whole operator.
     latest_deadline: StoreTime,
     /// The timeout for a leadership transfer or split step, in microseconds.
@@ -46,6 +46,7 @@ pub struct Operator {
 pub enum NextAction {
     /// Send this step to the region's leader, even if it was sent before.
     Send(OperatorStep),
+    /// End the operator with this outcome.
     End(OperatorEnd),
 }
 
@@ -59,21 +60,21 @@ impl Operator {
         options: &SchedulerOptions,
         now: StoreTime,
     ) -> Self {
-        let moves_lead = |step: &OperatorStep| matches!(step, OperatorStep::TransferLeader { .. });
-        let allowed_us = if steps.iter().all(moves_lead) {
+        let is_transfer = |step: &OperatorStep| matches!(step, OperatorStep::TransferLeader { .. });
+        let timeout_us = if steps.iter().all(is_transfer) {
             options.leader_operator_us
         } else {
             options.region_operator_us
         };
-        let latest_deadline = later(now, allowed_us);
+        let latest_deadline = saturating_add_us(now, timeout_us);
         let mut operator = Self {
             region: info.id(),
             epoch: info.epoch(),
             reason,
             steps,
-            sent_before: Vec::new(),
+            replaced_steps: Vec::new(),
             done: 0,
-            made_at: now,
+            created_at: now,
             latest_deadline,
             leader_step_us: options.leader_operator_us,
             deadline: latest_deadline,
@@ -98,8 +99,8 @@ impl Operator {
     #[must_use]
     pub fn replacing(mut self, other: Self) -> Self {
         let last = other.remaining_steps().first().cloned();
-        self.sent_before = other.sent_before;
-        self.sent_before.extend(last);
+        self.replaced_steps = other.replaced_steps;
+        self.replaced_steps.extend(last);
         self
     }
 
@@ -109,13 +110,14 @@ impl Operator {
     /// - A split may be impossible now (fewer than two keys), and should not happen much later.
     fn start_step(&mut self, now: StoreTime) {
         self.deadline = match self.remaining_steps().first() {
-            Some(OperatorStep::TransferLeader { .. } | OperatorStep::Split { .. }) => {
-                self.latest_deadline.min(later(now, self.leader_step_us))
-            }
+            Some(OperatorStep::TransferLeader { .. } | OperatorStep::Split { .. }) => self
+                .latest_deadline
+                .min(saturating_add_us(now, self.leader_step_us)),
             _ => self.latest_deadline,
         };
     }
 
+    /// The region that the operator changes.
     #[must_use]
     pub const fn region(&self) -> RegionId {
         self.region
@@ -127,15 +129,18 @@ impl Operator {
         self.awaits_split_report
     }
 
+    /// Sets the flag returned by [`Operator::awaits_split_report`].
     pub const fn set_awaits_split_report(&mut self, awaits_split_report: bool) {
         self.awaits_split_report = awaits_split_report;
     }
 
+    /// Why the operator was created.
     #[must_use]
     pub const fn reason(&self) -> OperatorReason {
         self.reason
     }
 
+    /// All steps in execution order, including completed ones.
     #[must_use]
     pub fn steps(&self) -> &[OperatorStep] {
         &self.steps
@@ -147,7 +152,7 @@ impl Operator {
         self.deadline
     }
 
-    /// The remaining steps.
+    /// The steps that have not completed, starting with the current one.
     #[must_use]
     pub fn remaining_steps(&self) -> &[OperatorStep] {
         self.steps.get(self.done as usize..).unwrap_or_default()
@@ -194,29 +199,29 @@ impl Operator {
         let check = ChangeCheck {
             first_conf_ver: self.epoch.conf_ver,
             conf_ver: info.epoch().conf_ver,
-            own: self.own_changes(info),
+            own_changes: self.count_own_changes(info),
         };
-        let is_overtaken = match &step {
+        let is_superseded = match &step {
             // A split does not depend on the membership, so it can wait for a joint change to end.
             OperatorStep::Split { key } => {
                 key.as_ref().is_some_and(|key| !info.region.contains(key))
             }
-            _ => (rules.is_overtaken)(&check),
+            _ => (rules.is_superseded)(&check),
         };
-        if is_overtaken {
-            return NextAction::End(OperatorEnd::Overtaken);
+        if is_superseded {
+            return NextAction::End(OperatorEnd::Superseded);
         }
         NextAction::Send(step)
     }
 
     fn is_done(&self, step: &OperatorStep, info: &RegionInfo) -> bool {
-        let is_here = |id| info.region.peer(id).is_some();
+        let is_member = |id| info.region.peer(id).is_some();
         match step {
             OperatorStep::AddPeer { peer } | OperatorStep::PromoteLearner { peer } => {
-                is_here(peer.id) && !info.is_pending(peer.id) && !info.is_learner(peer.id)
+                is_member(peer.id) && !info.is_pending(peer.id) && !info.is_learner(peer.id)
             }
-            OperatorStep::AddLearner { peer } => is_here(peer.id) && !info.is_pending(peer.id),
-            OperatorStep::RemovePeer { peer } => !is_here(peer.id),
+            OperatorStep::AddLearner { peer } => is_member(peer.id) && !info.is_pending(peer.id),
+            OperatorStep::RemovePeer { peer } => !is_member(peer.id),
             OperatorStep::TransferLeader { to } => info.leader == Some(*to),
             OperatorStep::Split { key: Some(key) } => info.region.end == *key,
             OperatorStep::Split { key: None } => info.epoch().version > self.epoch.version,
@@ -225,14 +230,18 @@ impl Operator {
 
     /// Counts the membership changes made by this operator and those it replaced. Any further
     /// change cancels the operator.
-    fn own_changes(&self, info: &RegionInfo) -> u64 {
-        let is_here = |id| info.region.peer(id).is_some();
+    fn count_own_changes(&self, info: &RegionInfo) -> u64 {
+        let is_member = |id| info.region.peer(id).is_some();
         let steps = self.steps.iter().take(self.done as usize + 1);
-        let steps = steps.chain(&self.sent_before);
+        let steps = steps.chain(&self.replaced_steps);
         let changed = steps.filter(|step| match step {
-            OperatorStep::AddPeer { peer } | OperatorStep::AddLearner { peer } => is_here(peer.id),
-            OperatorStep::PromoteLearner { peer } => is_here(peer.id) && !info.is_learner(peer.id),
-            OperatorStep::RemovePeer { peer } => !is_here(peer.id),
+            OperatorStep::AddPeer { peer } | OperatorStep::AddLearner { peer } => {
+                is_member(peer.id)
+            }
+            OperatorStep::PromoteLearner { peer } => {
+                is_member(peer.id) && !info.is_learner(peer.id)
+            }
+            OperatorStep::RemovePeer { peer } => !is_member(peer.id),
             OperatorStep::TransferLeader { .. } | OperatorStep::Split { .. } => false,
         });
         changed.count() as u64
@@ -246,14 +255,14 @@ impl Operator {
             reason: self.reason,
             steps: self.steps.clone(),
             current: self.done,
-            made_at: self.made_at,
+            made_at: self.created_at,
             ends_at: self.deadline,
             end,
         }
     }
 }
 
-fn later(now: StoreTime, us: u64) -> StoreTime {
+fn saturating_add_us(now: StoreTime, us: u64) -> StoreTime {
     let instant = now.get().saturating_add(us);
     StoreTime::try_from(instant).unwrap_or(StoreTime::new(types::id::MAX_SAFE))
 }

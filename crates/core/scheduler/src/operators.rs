@@ -21,7 +21,7 @@ use crate::{
 };
 
 /// The number of ended operators kept for display.
-const ENDED_MAX: usize = 32;
+const MAX_ENDED_OPERATORS: usize = 32;
 
 /// All operators (TinyKV: `OperatorController`).
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
@@ -33,6 +33,7 @@ pub struct Operators {
 }
 
 impl Operators {
+    /// Returns the region's running operator, if any.
     #[must_use]
     pub fn get(&self, region: RegionId) -> Option<&Operator> {
         self.running.get(&region)
@@ -60,8 +61,8 @@ impl Operators {
     pub fn next_deadline(&self, ctx: &PlanContext<'_>) -> Option<StoreTime> {
         let ends = self.running.values().map(|operator| {
             let receiver = operator.receiver();
-            let silent_at = receiver.and_then(|store| ctx.unreachable_at(store));
-            silent_at.map_or(operator.deadline(), |at| at.min(operator.deadline()))
+            let unreachable_at = receiver.and_then(|store| ctx.unreachable_at(store));
+            unreachable_at.map_or(operator.deadline(), |at| at.min(operator.deadline()))
         });
         ends.min()
     }
@@ -73,7 +74,7 @@ impl Operators {
             Some(other) => operator.replacing(other),
             None => operator,
         };
-        self.end(region, OperatorEnd::CalledOff);
+        self.end(region, OperatorEnd::Canceled);
         self.running.insert(region, operator);
     }
 
@@ -96,8 +97,8 @@ impl Operators {
             return Some((operator.steps().to_vec(), operator.reason(), false));
         }
         let last = self.ended.iter().rfind(|view| view.region == region)?;
-        let is_given_up = last.end != Some(OperatorEnd::Finished);
-        Some((last.steps.clone(), last.reason, is_given_up))
+        let is_aborted = last.end != Some(OperatorEnd::Finished);
+        Some((last.steps.clone(), last.reason, is_aborted))
     }
 
     /// Ends a region's operator. Returns `false` if it has none.
@@ -108,16 +109,16 @@ impl Operators {
         let state = match end {
             OperatorEnd::Finished => AdminState::Done,
             OperatorEnd::TimedOut => AdminState::Failed(AdminError::TimedOut),
-            OperatorEnd::OutOfReach => AdminState::Failed(AdminError::TargetUnreachable),
-            OperatorEnd::CalledOff => AdminState::Failed(AdminError::Canceled),
-            OperatorEnd::Overtaken | OperatorEnd::RegionGone => {
+            OperatorEnd::Unreachable => AdminState::Failed(AdminError::TargetUnreachable),
+            OperatorEnd::Canceled => AdminState::Failed(AdminError::Canceled),
+            OperatorEnd::Superseded | OperatorEnd::RegionGone => {
                 AdminState::Failed(AdminError::RegionChanged)
             }
         };
         let requests = operator.take_requests().into_iter();
         self.replies
             .extend(requests.map(|request| AdminReply { request, state }));
-        if self.ended.len() == ENDED_MAX {
+        if self.ended.len() == MAX_ENDED_OPERATORS {
             self.ended.pop_front();
         }
         self.ended.push_back(operator.view(Some(end)));
@@ -174,14 +175,14 @@ impl Operators {
         let expired = self.running.values().filter_map(|operator| {
             let region = operator.region();
             let receiver = operator.receiver();
-            let silent_at = receiver.and_then(|store| ctx.unreachable_at(store));
+            let unreachable_at = receiver.and_then(|store| ctx.unreachable_at(store));
             if ctx.cluster.map().get(region).is_none() && !operator.awaits_split_report() {
                 Some((region, OperatorEnd::RegionGone))
             } else if ctx.now >= operator.deadline() {
                 Some((region, OperatorEnd::TimedOut))
             } else {
-                let is_silent = silent_at.is_some_and(|at| ctx.now >= at);
-                is_silent.then_some((region, OperatorEnd::OutOfReach))
+                let is_unreachable = unreachable_at.is_some_and(|at| ctx.now >= at);
+                is_unreachable.then_some((region, OperatorEnd::Unreachable))
             }
         });
         expired.collect()
@@ -192,7 +193,7 @@ impl Operators {
     /// without it the balancer would start too many moves at once.
     #[must_use]
     pub fn influence(&self, cluster: &Cluster, store: StoreId) -> (u64, u64) {
-        let (mut comes, mut goes) = (0_u64, 0_u64);
+        let (mut incoming, mut outgoing) = (0_u64, 0_u64);
         for operator in self.running.values() {
             let Some(info) = cluster.map().get(operator.region()) else {
                 continue;
@@ -202,17 +203,17 @@ impl Operators {
                     OperatorStep::AddPeer { peer } | OperatorStep::AddLearner { peer }
                         if peer.store == store && info.region.peer(peer.id).is_none() =>
                     {
-                        comes = comes.saturating_add(info.weight());
+                        incoming = incoming.saturating_add(info.weight());
                     }
                     OperatorStep::RemovePeer { peer }
                         if peer.store == store && info.region.peer(peer.id).is_some() =>
                     {
-                        goes = goes.saturating_add(info.weight());
+                        outgoing = outgoing.saturating_add(info.weight());
                     }
                     _ => {}
                 }
             }
         }
-        (comes, goes)
+        (incoming, outgoing)
     }
 }

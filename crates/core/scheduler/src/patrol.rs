@@ -13,21 +13,21 @@ use crate::{
     balance_leader, balance_region, inherit,
     operator::Operator,
     region::RegionInfo,
-    repair::{self, Need},
+    repair::{self, Repair},
     scheduler::Scheduler,
     steps,
 };
 
-/// The minimum interval between balancer runs, used after a run that created an operator (TinyKV:
-/// `MinScheduleInterval`).
-pub const INTERVAL_MIN_US: u64 = 10_000;
-/// The maximum interval between balancer runs (TinyKV: `MaxScheduleInterval`).
-pub const INTERVAL_MAX_US: u64 = 5_000_000;
+/// The minimum interval between balancer runs, in microseconds. Used after a run that created an
+/// operator (TinyKV: `MinScheduleInterval`).
+pub const MIN_INTERVAL_US: u64 = 10_000;
+/// The maximum interval between balancer runs, in microseconds (TinyKV: `MaxScheduleInterval`).
+pub const MAX_INTERVAL_US: u64 = 5_000_000;
 /// The number of planning attempts per balancer run (TinyKV: `maxScheduleRetries`).
-pub const PLAN_ATTEMPTS_MAX: u32 = 10;
-/// The time after which scheduling starts even if too few regions have sent a heartbeat (TinyKV:
-/// `collectTimeout`).
-pub const PREPARE_US: u64 = 300_000_000;
+pub const MAX_PLAN_ATTEMPTS: u32 = 10;
+/// The time after startup, in microseconds, at which scheduling begins even if too few regions have
+/// sent a heartbeat (TinyKV: `collectTimeout`).
+pub const PREPARE_TIMEOUT_US: u64 = 300_000_000;
 
 /// Schedules a balancer's runs with exponential backoff.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -41,11 +41,11 @@ impl BalancerTimer {
     /// otherwise.
     fn reschedule(&mut self, found: bool, now: StoreTime) {
         self.interval_us = if found {
-            INTERVAL_MIN_US
+            MIN_INTERVAL_US
         } else {
-            (self.interval_us * 13 / 10).min(INTERVAL_MAX_US)
+            (self.interval_us * 13 / 10).min(MAX_INTERVAL_US)
         };
-        self.at = later(now, self.interval_us);
+        self.at = saturating_add_us(now, self.interval_us);
     }
 }
 
@@ -61,13 +61,13 @@ pub(crate) struct PatrolTimers {
 
 impl PatrolTimers {
     pub(crate) const fn starting_at(now: StoreTime) -> Self {
-        let pace = BalancerTimer {
+        let timer = BalancerTimer {
             at: now,
-            interval_us: INTERVAL_MIN_US,
+            interval_us: MIN_INTERVAL_US,
         };
         Self {
-            regions: pace,
-            leaders: pace,
+            regions: timer,
+            leaders: timer,
             repair_at: now,
             last_checked: RegionId::ZERO,
         }
@@ -81,7 +81,7 @@ fn should_remove_orphan(info: &RegionInfo, peer: PeerMeta) -> bool {
     info.is_learner(peer.id) || info.voters().count().is_multiple_of(2)
 }
 
-fn later(now: StoreTime, us: u64) -> StoreTime {
+fn saturating_add_us(now: StoreTime, us: u64) -> StoreTime {
     StoreTime::new(now.get().saturating_add(us).min(MAX_SAFE))
 }
 
@@ -91,21 +91,21 @@ impl Scheduler {
         for (region, end) in self.operators.expired(&self.context()) {
             self.cancel_operator(region, end, output);
         }
-        let waited = self.now >= later(self.started, PREPARE_US);
+        let waited = self.now >= saturating_add_us(self.started, PREPARE_TIMEOUT_US);
         self.is_prepared = self.is_prepared || waited || self.cluster.has_enough_heartbeats();
         if !self.is_prepared {
             return;
         }
         if self.options.repair && self.now >= self.timers.repair_at {
-            self.timers.repair_at = later(self.now, self.options.patrol_us);
+            self.timers.repair_at = saturating_add_us(self.now, self.options.patrol_us);
             self.repair(output);
         }
         if self.options.balance_leader && self.now >= self.timers.leaders.at {
-            let found = (0..PLAN_ATTEMPTS_MAX).any(|_| self.balance_leader(output));
+            let found = (0..MAX_PLAN_ATTEMPTS).any(|_| self.balance_leader(output));
             self.timers.leaders.reschedule(found, self.now);
         }
         if self.options.balance_region && self.now >= self.timers.regions.at {
-            let found = (0..PLAN_ATTEMPTS_MAX).any(|_| self.balance_region(output));
+            let found = (0..MAX_PLAN_ATTEMPTS).any(|_| self.balance_region(output));
             self.timers.regions.reschedule(found, self.now);
         }
     }
@@ -117,7 +117,7 @@ impl Scheduler {
         self.operators.end(region, end);
         let info = self.cluster.map().get(region).cloned();
         if let Some((added_peer, info)) = added_peer.zip(info) {
-            self.unwanted.insert(region, added_peer);
+            self.orphan_peers.insert(region, added_peer);
             self.remove_added_replica(&info, output);
         }
     }
@@ -138,28 +138,34 @@ impl Scheduler {
             .into_iter()
             .flatten()
             .filter(|peer| **peer != added_peer);
-        if others.count() >= self.replicas() {
-            self.unwanted.insert(region, added_peer);
+        if others.count() >= self.max_replicas() {
+            self.orphan_peers.insert(region, added_peer);
         }
     }
 
     /// Called after `parent` split off `child`. If an operator was moving a replica of the parent,
     /// the child has both the old and the new replica, and gets an operator that completes the
     /// move. If the move was canceled, the child's extra replica is marked for removal.
-    pub(crate) fn inherit(&mut self, parent: RegionId, child: &RegionInfo, output: &mut Output) {
-        let Some((steps, reason, is_given_up)) = self.operators.latest_steps(parent) else {
+    pub(crate) fn inherit_operator(
+        &mut self,
+        parent: RegionId,
+        child: &RegionInfo,
+        output: &mut Output,
+    ) {
+        let Some((steps, reason, is_aborted)) = self.operators.latest_steps(parent) else {
             return;
         };
-        if is_given_up {
+        if is_aborted {
             let added_peer = inherit::added_peer(&steps, child);
-            let added_peer = added_peer.filter(|_| child.region.peers.len() > self.replicas());
-            self.unwanted.extend(added_peer.map(|it| (child.id(), it)));
+            let added_peer = added_peer.filter(|_| child.region.peers.len() > self.max_replicas());
+            self.orphan_peers
+                .extend(added_peer.map(|it| (child.id(), it)));
         } else if let Some(steps) = inherit::steps(&self.context(), &steps, child) {
             self.start_operator(child, reason, steps, output);
         }
     }
 
-    fn replicas(&self) -> usize {
+    fn max_replicas(&self) -> usize {
         usize::try_from(self.options.max_replicas).unwrap_or(usize::MAX)
     }
 
@@ -168,15 +174,15 @@ impl Scheduler {
     /// nothing while the region has another operator.
     pub(crate) fn remove_added_replica(&mut self, info: &RegionInfo, output: &mut Output) {
         let region = info.id();
-        let unwanted = self.unwanted.get(&region).copied();
-        let is_here = |peer: &PeerMeta| info.region.peer(peer.id).is_some();
-        let Some(peer) = unwanted.filter(is_here) else {
+        let orphan_peers = self.orphan_peers.get(&region).copied();
+        let is_member = |peer: &PeerMeta| info.region.peer(peer.id).is_some();
+        let Some(peer) = orphan_peers.filter(is_member) else {
             return;
         };
         if self.operators.get(region).is_some() {
             return;
         }
-        self.unwanted.remove(&region);
+        self.orphan_peers.remove(&region);
         let steps = steps::remove_peer(&self.context(), info, peer.store, None);
         if let Some(steps) = steps.filter(|_| should_remove_orphan(info, peer)) {
             self.start_operator(info, OperatorReason::RemoveExtra, steps, output);
@@ -186,18 +192,18 @@ impl Scheduler {
     /// The next time at which the scheduler has work to do.
     pub(crate) fn wake_at(&self) -> Option<StoreTime> {
         let options = &self.options;
-        let by_itself = if self.is_prepared {
-            let dues = [
+        let next_patrol = if self.is_prepared {
+            let timers = [
                 (options.repair, self.timers.repair_at),
                 (options.balance_leader, self.timers.leaders.at),
                 (options.balance_region, self.timers.regions.at),
             ];
-            let on = dues.iter().filter(|(is_on, _)| *is_on);
-            on.map(|(_, at)| *at).min()
+            let enabled = timers.iter().filter(|(is_on, _)| *is_on);
+            enabled.map(|(_, at)| *at).min()
         } else {
-            Some(later(self.started, PREPARE_US))
+            Some(saturating_add_us(self.started, PREPARE_TIMEOUT_US))
         };
-        by_itself
+        next_patrol
             .into_iter()
             .chain(self.operators.next_deadline(&self.context()))
             .min()
@@ -206,16 +212,18 @@ impl Scheduler {
     /// Checks the next batch of regions for repair, resuming where the last run stopped.
     fn repair(&mut self, output: &mut Output) {
         let map = self.cluster.map();
-        let next = map.after(self.timers.last_checked).take(repair::SCAN);
+        let next = map
+            .after(self.timers.last_checked)
+            .take(repair::SCAN_BATCH_SIZE);
         let mut regions: Vec<RegionId> = next.map(RegionInfo::id).collect();
-        if regions.len() < repair::SCAN {
-            let again = map.iter().map(RegionInfo::id);
-            let again = again.take_while(|id| *id <= self.timers.last_checked);
-            regions.extend(again.take(repair::SCAN - regions.len()));
+        if regions.len() < repair::SCAN_BATCH_SIZE {
+            let wrapped = map.iter().map(RegionInfo::id);
+            let wrapped = wrapped.take_while(|id| *id <= self.timers.last_checked);
+            regions.extend(wrapped.take(repair::SCAN_BATCH_SIZE - regions.len()));
         }
         self.timers.last_checked = regions.last().copied().unwrap_or(RegionId::ZERO);
         for region in regions {
-            if self.operators.count(&repair::REASONS) >= repair::LIMIT {
+            if self.operators.count(&repair::REASONS) >= repair::MAX_REPAIRS {
                 return;
             }
             self.repair_region(region, output);
@@ -228,23 +236,23 @@ impl Scheduler {
             return;
         };
         let ctx = self.context();
-        let Some(need) = repair::check(&ctx, info) else {
+        let Some(action) = repair::check(&ctx, info) else {
             return;
         };
         let info = info.clone();
-        let steps = match need {
-            Need::Replace { from, to, .. } => {
+        let steps = match action {
+            Repair::Replace { from, to, .. } => {
                 let new = self.new_peer_id();
                 new.and_then(|new| steps::move_peer(&self.context(), &info, from, to, new))
             }
-            Need::Add { to: store } => self
+            Repair::Add { to: store } => self
                 .new_peer_id()
                 .map(|id| steps::add_peer(&self.options, PeerMeta { id, store })),
-            Need::Remove { from, .. } => steps::remove_peer(&ctx, &info, from, None),
-            Need::Promote { peer } => Some(vec![OperatorStep::PromoteLearner { peer }]),
+            Repair::Remove { from, .. } => steps::remove_peer(&ctx, &info, from, None),
+            Repair::Promote { peer } => Some(vec![OperatorStep::PromoteLearner { peer }]),
         };
         if let Some(steps) = steps {
-            self.start_operator(&info, need.reason(), steps, output);
+            self.start_operator(&info, action.reason(), steps, output);
         }
     }
 
@@ -281,6 +289,6 @@ impl Scheduler {
 
     /// Allocates an ID for a new peer, or returns `None` if none is reserved on disk.
     pub(crate) fn new_peer_id(&mut self) -> Option<PeerId> {
-        self.ids.take(self.table, 1).map(PeerId::new)
+        self.ids.allocate(self.table, 1).map(PeerId::new)
     }
 }

@@ -10,14 +10,15 @@ pub enum Refused {
     /// A region heartbeat has a stale epoch or term.
     #[error("a stale heartbeat")]
     StaleHeartbeat,
+    /// The region's peer list is empty.
     #[error("a region without peers")]
     NoPeers,
-    /// The region has more than [`crate::heartbeat::PEERS_MAX`] peers.
+    /// The region has more than [`crate::heartbeat::MAX_PEERS`] peers.
     #[error("a region with too many peers")]
     TooManyPeers,
     /// Two peers have the same ID or are on the same store.
     #[error("a region with a duplicate peer")]
-    DoublePeer,
+    DuplicatePeer,
     /// The region's key range is empty.
     #[error("a region with an empty range")]
     EmptyRange,
@@ -27,9 +28,10 @@ pub enum Refused {
     /// A pending peer or learner is not a member, or a store asked about another store's peer.
     #[error("a peer that is not a member of the region")]
     UnknownMember,
-    /// An ID is zero or above [`crate::ids::SEEN_MAX`], or an epoch exceeds 2^53 - 1.
+    /// An ID is zero or above [`crate::ids::MAX_OBSERVED_ID`], or an epoch exceeds 2^53 - 1.
     #[error("an ID or epoch out of range")]
     OutOfRange,
+    /// A split request or peer validation refers to a region that is not in the map.
     #[error("a message about an unknown region")]
     UnknownRegion,
     /// A split request has a stale region epoch.
@@ -43,7 +45,7 @@ pub enum Refused {
     NoIds,
     /// A user request cannot be executed. The response contains the reason.
     #[error("a request that cannot be executed")]
-    Impossible,
+    InvalidRequest,
     /// A disk write was reported as durable, but it is not the write in progress.
     #[error("a completion for an unknown write")]
     UnknownCycle,
@@ -52,5 +54,5 @@ pub enum Refused {
     UnknownRules,
     /// Only stores handle this input.
     #[error("an input meant for a store")]
-    NotForMe,
+    StoreInput,
 }

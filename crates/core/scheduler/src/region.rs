@@ -7,17 +7,19 @@ use types::{
     store::{PeerMeta, Region, RegionEpoch},
 };
 
-/// The cap on a reported region size (1 TiB), which keeps sums from overflowing.
-pub const SIZE_MAX: u64 = 1 << 40;
+/// The cap on a reported region size in bytes (1 TiB), which keeps sums from overflowing.
+pub const MAX_REGION_SIZE: u64 = 1 << 40;
 
 /// A region and the state of its peers (TinyKV: `core.RegionInfo`).
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RegionInfo {
+    /// The ID, key range, epoch and peers.
     pub region: Region,
     /// `None` until a leader has reported.
     pub leader: Option<PeerMeta>,
     /// Peers that need a snapshot, because the leader has compacted entries that they lack.
     pub pending: Vec<PeerId>,
+    /// Peers that replicate the log but do not vote.
     pub learners: Vec<PeerId>,
     /// The size of the region's keys and values in bytes, or zero if unknown.
     pub approximate_size: u64,
@@ -46,12 +48,13 @@ impl RegionInfo {
         self.region.epoch
     }
 
-    /// The size used for balancing. At least 1, so that empty regions also count.
+    /// The size used for balancing, in bytes. At least 1, so that empty regions also count.
     #[must_use]
     pub fn weight(&self) -> u64 {
         self.approximate_size.max(1)
     }
 
+    /// The leader's store, or `None` until a leader has reported.
     #[must_use]
     pub fn leader_store(&self) -> Option<StoreId> {
         self.leader.map(|leader| leader.store)
@@ -63,11 +66,13 @@ impl RegionInfo {
         self.pending.contains(&peer)
     }
 
+    /// Whether `peer` is a non-voting member.
     #[must_use]
     pub fn is_learner(&self, peer: PeerId) -> bool {
         self.learners.contains(&peer)
     }
 
+    /// All peers except learners, including the leader.
     pub fn voters(&self) -> impl Iterator<Item = PeerMeta> {
         let peers = self.region.peers.iter().copied();
         peers.filter(|peer| !self.is_learner(peer.id))
@@ -86,7 +91,7 @@ impl RegionInfo {
     }
 
     /// Whether `self` and `other` agree in all fields that require a disk write when they change.
-    pub(crate) fn needs_no_write_for(&self, other: &Self) -> bool {
+    pub(crate) fn has_same_persisted_state(&self, other: &Self) -> bool {
         self.region == other.region
             && self.leader == other.leader
             && self.learners == other.learners
@@ -100,7 +105,7 @@ impl From<&RegionHeartbeat> for RegionInfo {
             leader: Some(heartbeat.leader),
             pending: heartbeat.pending.clone(),
             learners: heartbeat.learners.clone(),
-            approximate_size: heartbeat.approximate_size.unwrap_or(0).min(SIZE_MAX),
+            approximate_size: heartbeat.approximate_size.unwrap_or(0).min(MAX_REGION_SIZE),
         }
     }
 }

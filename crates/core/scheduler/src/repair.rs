@@ -10,10 +10,10 @@ use types::{
 use crate::{region::RegionInfo, steps::PlanContext};
 
 /// The maximum number of concurrent repairs (TinyKV: `ReplicaScheduleLimit`).
-pub const LIMIT: usize = 64;
+pub const MAX_REPAIRS: usize = 64;
 /// The number of regions checked per patrol (TinyKV: `patrolScanRegionLimit`).
-pub const SCAN: usize = 128;
-/// The operator reasons that count toward [`LIMIT`].
+pub const SCAN_BATCH_SIZE: usize = 128;
+/// The operator reasons that count toward [`MAX_REPAIRS`].
 pub const REASONS: [OperatorReason; 5] = [
     OperatorReason::ReplaceDown,
     OperatorReason::ReplaceOffline,
@@ -24,27 +24,26 @@ pub const REASONS: [OperatorReason; 5] = [
 
 /// A repair that a region needs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Need {
+pub enum Repair {
     /// Move a replica off a store that is down or offline.
     Replace {
         from: StoreId,
         to: StoreId,
         reason: OperatorReason,
     },
-    Add {
-        to: StoreId,
-    },
+    /// Add a replica to an under-replicated region.
+    Add { to: StoreId },
+    /// Remove a replica from an over-replicated region.
     Remove {
         from: StoreId,
         reason: OperatorReason,
     },
     /// Promote a learner to a voter.
-    Promote {
-        peer: PeerMeta,
-    },
+    Promote { peer: PeerMeta },
 }
 
-impl Need {
+impl Repair {
+    /// The reason recorded in the operator for this repair.
     #[must_use]
     pub const fn reason(&self) -> OperatorReason {
         match self {
@@ -63,10 +62,10 @@ impl Need {
 /// - Add a missing replica.
 /// - Remove an extra replica.
 #[must_use]
-pub fn check(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Need> {
-    fix(ctx, info, OperatorReason::ReplaceDown, is_down)
-        .or_else(|| fix(ctx, info, OperatorReason::ReplaceOffline, is_offline))
-        .or_else(|| promote(ctx, info))
+pub fn check(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Repair> {
+    replace_bad_replica(ctx, info, OperatorReason::ReplaceDown, is_down)
+        .or_else(|| replace_bad_replica(ctx, info, OperatorReason::ReplaceOffline, is_offline))
+        .or_else(|| promote_learner(ctx, info))
         .or_else(|| add_missing(ctx, info))
         .or_else(|| remove_extra(ctx, info))
 }
@@ -81,50 +80,50 @@ fn is_offline(ctx: &PlanContext<'_>, store: StoreId) -> bool {
     store.is_some_and(|it| it.state == StoreState::Offline)
 }
 
-fn fix(
+fn replace_bad_replica(
     ctx: &PlanContext<'_>,
     info: &RegionInfo,
     reason: OperatorReason,
     is_bad: fn(&PlanContext<'_>, StoreId) -> bool,
-) -> Option<Need> {
+) -> Option<Repair> {
     let mut peers = info.region.peers.iter();
     let from = peers.find(|peer| is_bad(ctx, peer.store))?.store;
     if info.region.peers.len() as u64 > ctx.options.max_replicas {
-        return Some(Need::Remove { from, reason });
+        return Some(Repair::Remove { from, reason });
     }
     let to = best_store(ctx, info)?;
-    Some(Need::Replace { from, to, reason })
+    Some(Repair::Replace { from, to, reason })
 }
 
-fn promote(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Need> {
+fn promote_learner(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Repair> {
     if info.voters().count() as u64 >= ctx.options.max_replicas {
         return None;
     }
     let mut peers = info.region.peers.iter();
     let peer = peers.find(|it| info.is_learner(it.id) && !info.is_pending(it.id))?;
-    Some(Need::Promote { peer: *peer })
+    Some(Repair::Promote { peer: *peer })
 }
 
-fn add_missing(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Need> {
+fn add_missing(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Repair> {
     if info.region.peers.len() as u64 >= ctx.options.max_replicas {
         return None;
     }
-    best_store(ctx, info).map(|to| Need::Add { to })
+    best_store(ctx, info).map(|to| Repair::Add { to })
 }
 
 /// Removes an extra voter. Learners are not counted, because one may be about to replace a voter.
-fn remove_extra(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Need> {
+fn remove_extra(ctx: &PlanContext<'_>, info: &RegionInfo) -> Option<Repair> {
     if info.voters().count() as u64 <= ctx.options.max_replicas {
         return None;
     }
     let worst = info.voters().max_by_key(|peer| {
-        let is_out_of_reach = !ctx.can_receive(peer.store);
+        let is_unreachable = !ctx.can_receive(peer.store);
         let is_follower = info.leader != Some(*peer);
         let size = ctx.cluster.map().status_of(peer.store).region_size;
         let is_pending = info.is_pending(peer.id);
-        (is_out_of_reach, is_pending, size, is_follower, peer.store)
+        (is_unreachable, is_pending, size, is_follower, peer.store)
     })?;
-    Some(Need::Remove {
+    Some(Repair::Remove {
         from: worst.store,
         reason: OperatorReason::RemoveExtra,
     })

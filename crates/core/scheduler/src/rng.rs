@@ -10,6 +10,7 @@ use serde::Serialize;
 pub struct Rng(Xoshiro256StarStar);
 
 impl Rng {
+    /// Creates an RNG. Equal seeds yield equal sequences on every platform.
     #[must_use]
     pub fn new(seed: u64) -> Self {
         Self(Xoshiro256StarStar::seed_from_u64(seed))
@@ -30,7 +31,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_stream_is_the_same_in_every_build() {
+    fn sequence_matches_golden_values() {
         let mut rng = Rng::new(7);
         let items: Vec<u32> = (0..1_000).collect();
         let picks: Vec<u32> = (0..5).filter_map(|_| rng.pick(&items)).collect();

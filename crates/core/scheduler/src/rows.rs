@@ -65,18 +65,18 @@ pub fn rows_view(store: StoreId, image: DiskImage) -> RowsView {
 fn decode_fields(key: SchedulerKey, bytes: &[u8]) -> Result<Vec<Field>, Stop> {
     Ok(match key {
         SchedulerKey::Ids => {
-            let row: IdsRow = value(bytes)?;
+            let row: IdsRow = decode_value(bytes)?;
             vec![number("reserved_to", row.reserved_to)]
         }
         SchedulerKey::Store { .. } => {
-            let row: StoreRow = value(bytes)?;
+            let row: StoreRow = decode_value(bytes)?;
             vec![
                 number("store_id", row.store.get()),
                 text("state", format!("{:?}", row.state)),
             ]
         }
         SchedulerKey::Region { .. } => {
-            let info: RegionInfo = value(bytes)?;
+            let info: RegionInfo = decode_value(bytes)?;
             let region = &info.region;
             let peers = region.peers.iter();
             let peers: Vec<String> = peers.map(|it| format!("{}@{}", it.id, it.store)).collect();
@@ -135,32 +135,32 @@ fn text(name: &'static str, value: String) -> Field {
 ///
 /// Returns an error for the first corrupt row.
 pub(crate) fn read(image: &DiskImage) -> Result<LoadedRows, Stop> {
-    let mut kept = LoadedRows::default();
+    let mut loaded = LoadedRows::default();
     let is_ident = |row: &&Row| row.key == RowKey::StoreIdent;
     for row in image.rows.iter().filter(is_ident) {
-        load_row(&mut kept, row)?;
+        load_row(&mut loaded, row)?;
     }
     for row in image.rows.iter().filter(|row| !is_ident(row)) {
-        load_row(&mut kept, row)?;
+        load_row(&mut loaded, row)?;
     }
-    Ok(kept)
+    Ok(loaded)
 }
 
-fn load_row(kept: &mut LoadedRows, row: &Row) -> Result<(), Stop> {
+fn load_row(loaded: &mut LoadedRows, row: &Row) -> Result<(), Stop> {
     match (&row.key, rows::decode(row)?) {
-        (RowKey::StoreIdent, Content::StoreIdent(ident)) => kept.ident = Some(ident),
+        (RowKey::StoreIdent, Content::StoreIdent(ident)) => loaded.ident = Some(ident),
         (RowKey::LastCycle, _) => {}
         (RowKey::Scheduler(key), Content::Scheduler(bytes)) => match key {
-            SchedulerKey::Ids => kept.ids = Some(value(&bytes)?),
+            SchedulerKey::Ids => loaded.ids = Some(decode_value(&bytes)?),
             SchedulerKey::Store { store } => {
-                let row: StoreRow = value(&bytes)?;
-                check(row.store == *store)?;
-                kept.stores.push(row);
+                let row: StoreRow = decode_value(&bytes)?;
+                check_key_matches(row.store == *store)?;
+                loaded.stores.push(row);
             }
             SchedulerKey::Region { region } => {
-                let info: RegionInfo = value(&bytes)?;
-                check(info.id() == *region)?;
-                kept.regions.push(info);
+                let info: RegionInfo = decode_value(&bytes)?;
+                check_key_matches(info.id() == *region)?;
+                loaded.regions.push(info);
             }
         },
         (key, _) => {
@@ -173,13 +173,13 @@ fn load_row(kept: &mut LoadedRows, row: &Row) -> Result<(), Stop> {
     Ok(())
 }
 
-fn value<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Stop> {
+fn decode_value<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Stop> {
     codec::decode(bytes).map_err(|error| corrupt(error.to_string()))
 }
 
-fn check(is_own: bool) -> Result<(), Stop> {
+fn check_key_matches(matches: bool) -> Result<(), Stop> {
     let reason = "it holds what belongs under another key";
-    is_own
+    matches
         .then_some(())
         .ok_or_else(|| corrupt(reason.to_owned()))
 }

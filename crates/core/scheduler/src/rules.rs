@@ -13,35 +13,40 @@ use types::{raft::Term, store::RegionEpoch};
 pub struct Rules {
     pub check_heartbeat: fn(&HeartbeatCheck<'_>) -> HeartbeatVerdict,
     pub is_worth_moving: fn(&MoveCheck) -> MoveVerdict,
-    pub is_worth_leading: fn(u64, u64) -> bool,
-    pub is_overtaken: fn(&ChangeCheck) -> bool,
-    pub may_hand_out: fn(u64, u64, u64) -> bool,
+    pub should_transfer_leader: fn(u64, u64) -> bool,
+    pub is_superseded: fn(&ChangeCheck) -> bool,
+    pub may_allocate: fn(u64, u64, u64) -> bool,
 }
 
+/// The correct rules, used unless a bug is injected.
 pub static CORRECT: Rules = Rules {
     check_heartbeat,
     is_worth_moving,
-    is_worth_leading,
-    is_overtaken,
-    may_hand_out,
+    should_transfer_leader,
+    is_superseded,
+    may_allocate,
 };
 
 /// The input of [`check_heartbeat`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct HeartbeatCheck<'a> {
+    /// The epoch in the heartbeat.
     pub epoch: RegionEpoch,
     /// The region's last known epoch, if any.
     pub known: Option<RegionEpoch>,
     /// The epochs of all other known regions that overlap the reported range.
     pub overlapped: &'a [RegionEpoch],
+    /// The term of the leader that sent the heartbeat.
     pub term: Term,
     /// The highest term in which a leader has reported this region, or `None` if unknown, such as
     /// after a restart.
     pub known_term: Option<Term>,
 }
 
+/// The result of [`check_heartbeat`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum HeartbeatVerdict {
+    /// The heartbeat is accepted.
     Fresh,
     /// The reported epoch is stale.
     Stale {
@@ -50,6 +55,7 @@ pub enum HeartbeatVerdict {
     },
     /// A leader of a later term has already reported this region.
     Deposed {
+        /// The later term.
         by: Term,
     },
 }
@@ -64,8 +70,8 @@ pub enum HeartbeatVerdict {
 /// - The term must not decrease. PD has checked terms since TiKV 3.0; TinyKV does not.
 #[must_use]
 pub fn check_heartbeat(check: &HeartbeatCheck<'_>) -> HeartbeatVerdict {
-    let is_older = |than: RegionEpoch| {
-        check.epoch.version < than.version || check.epoch.conf_ver < than.conf_ver
+    let is_older = |other: RegionEpoch| {
+        check.epoch.version < other.version || check.epoch.conf_ver < other.conf_ver
     };
     let newer = match check.known {
         Some(known) if is_older(known) => Some(known),
@@ -90,9 +96,11 @@ pub struct MoveCheck {
     pub source: u64,
     /// The total region size of the target store.
     pub target: u64,
+    /// The size of the region to move.
     pub region: u64,
 }
 
+/// The result of [`is_worth_moving`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MoveVerdict {
     /// The move improves the balance.
@@ -123,32 +131,33 @@ pub const LEADER_MARGIN: u64 = 10;
 /// Whether to transfer a leader from a store with `source` leaders to one with `target` leaders.
 /// The source must have at least [`LEADER_MARGIN`] more (TinyKV: twice a tolerance of five).
 #[must_use]
-pub fn is_worth_leading(source: u64, target: u64) -> bool {
+pub fn should_transfer_leader(source: u64, target: u64) -> bool {
     source.saturating_sub(target) >= LEADER_MARGIN
 }
 
-/// The input of [`is_overtaken`].
+/// The input of [`is_superseded`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ChangeCheck {
     /// The region's `conf_ver` when the operator was created.
     pub first_conf_ver: u64,
+    /// The `conf_ver` in the region's latest heartbeat.
     pub conf_ver: u64,
     /// The number of membership changes made by the operator itself.
-    pub own: u64,
+    pub own_changes: u64,
 }
 
 /// Whether something other than the operator changed the region's membership. If so, the operator
 /// is canceled, because it was planned for the old membership (TinyKV:
 /// `OperatorController.Dispatch`).
 #[must_use]
-pub fn is_overtaken(check: &ChangeCheck) -> bool {
-    check.conf_ver.saturating_sub(check.first_conf_ver) > check.own
+pub fn is_superseded(check: &ChangeCheck) -> bool {
+    check.conf_ver.saturating_sub(check.first_conf_ver) > check.own_changes
 }
 
 /// Whether `count` IDs starting at `next` may be allocated. All must be reserved on disk (below
 /// `reserved_to`), or the scheduler could allocate them again after a crash.
 #[must_use]
-pub fn may_hand_out(next: u64, count: u64, reserved_to: u64) -> bool {
+pub fn may_allocate(next: u64, count: u64, reserved_to: u64) -> bool {
     next.checked_add(count)
         .is_some_and(|end| end <= reserved_to)
 }
@@ -175,7 +184,7 @@ mod tests {
     #[test]
     fn lower_term_is_rejected_at_any_epoch() {
         for known in [epoch(2, 2), epoch(1, 2), epoch(2, 1)] {
-            let judged = |term: u64, known_term: Option<u64>| {
+            let verdict = |term: u64, known_term: Option<u64>| {
                 let check = HeartbeatCheck {
                     epoch: epoch(2, 2),
                     known: Some(known),
@@ -186,9 +195,9 @@ mod tests {
                 check_heartbeat(&check)
             };
             let by = Term::new(8);
-            assert_eq!(judged(7, Some(8)), HeartbeatVerdict::Deposed { by });
+            assert_eq!(verdict(7, Some(8)), HeartbeatVerdict::Deposed { by });
             for known_term in [None, Some(7), Some(8)] {
-                assert_eq!(judged(8, known_term), HeartbeatVerdict::Fresh);
+                assert_eq!(verdict(8, known_term), HeartbeatVerdict::Fresh);
             }
         }
     }
@@ -233,13 +242,13 @@ mod tests {
 
     #[test]
     fn leader_transfer_requires_margin_of_ten() {
-        assert!(is_worth_leading(12, 2) && !is_worth_leading(11, 2));
-        assert!(!is_worth_leading(2, 40));
+        assert!(should_transfer_leader(12, 2) && !should_transfer_leader(11, 2));
+        assert!(!should_transfer_leader(2, 40));
     }
 
     #[test]
     fn only_reserved_ids_can_be_allocated() {
-        assert!(may_hand_out(7, 3, 10) && !may_hand_out(7, 4, 10));
-        assert!(!may_hand_out(u64::MAX, 1, u64::MAX));
+        assert!(may_allocate(7, 3, 10) && !may_allocate(7, 4, 10));
+        assert!(!may_allocate(u64::MAX, 1, u64::MAX));
     }
 }

@@ -38,10 +38,10 @@ use crate::{
 
 /// The maximum number of pending splits to track. The limit is needed because the scheduler is not
 /// notified when a split is abandoned.
-const SPLITS_MAX: usize = 64;
+const MAX_PENDING_SPLITS: usize = 64;
 
 /// The minimum interval between patrols, in microseconds.
-pub const PATROL_MIN_US: u64 = 1_000;
+pub const MIN_PATROL_US: u64 = 1_000;
 
 /// The scheduler state machine. See the crate documentation for an overview.
 #[derive(Debug, Clone, Serialize)]
@@ -58,13 +58,13 @@ pub struct Scheduler {
     pub(crate) now: StoreTime,
     pub(crate) started: StoreTime,
     /// The time of the last message from any store.
-    pub(crate) heard_at: StoreTime,
+    pub(crate) last_seen_at: StoreTime,
     pub(crate) cluster: Cluster,
     pub(crate) ids: Ids,
     pub(crate) operators: Operators,
     /// Replicas that a canceled operator may have added. When a region reports one,
     /// `remove_added_replica` decides whether to remove it.
-    pub(crate) unwanted: SortedMap<RegionId, PeerMeta>,
+    pub(crate) orphan_peers: SortedMap<RegionId, PeerMeta>,
     /// Maps the new region of each requested split to its parent, until the new region reports.
     pub(crate) split_parents: SortedMap<RegionId, RegionId>,
     pub(crate) rng: Rng,
@@ -84,10 +84,10 @@ pub struct Scheduler {
 }
 
 /// Clamps options to their minimum usable values.
-pub(crate) fn validated(options: SchedulerOptions) -> SchedulerOptions {
+pub(crate) fn clamp_options(options: SchedulerOptions) -> SchedulerOptions {
     SchedulerOptions {
         max_replicas: options.max_replicas.max(1),
-        patrol_us: options.patrol_us.max(PATROL_MIN_US),
+        patrol_us: options.patrol_us.max(MIN_PATROL_US),
         ..options
     }
 }
@@ -119,11 +119,13 @@ impl Scheduler {
         &self.refused
     }
 
+    /// The last reported state of all regions and stores.
     #[must_use]
     pub const fn cluster(&self) -> &Cluster {
         &self.cluster
     }
 
+    /// The running and recently ended operators.
     #[must_use]
     pub const fn operators(&self) -> &Operators {
         &self.operators
@@ -132,7 +134,7 @@ impl Scheduler {
     fn handle_input(&mut self, delivered: &Delivered, output: &mut Output) -> Result<(), Refused> {
         match &delivered.input {
             Input::Wake => Ok(()),
-            Input::Durable(cycle) => self.make_durable(*cycle),
+            Input::Durable(cycle) => self.on_durable(*cycle),
             Input::ToScheduler { from, message } => self.handle_message(*from, message, output),
             Input::FindRoute(request) => {
                 output.routes.push(self.find_route(request));
@@ -140,7 +142,7 @@ impl Scheduler {
             }
             Input::Operator(request) => self.handle_request(delivered.event, request, output),
             Input::SchedulerOptions(options) => {
-                self.options = validated(*options);
+                self.options = clamp_options(*options);
                 self.timers = PatrolTimers::starting_at(self.now);
                 Ok(())
             }
@@ -149,7 +151,7 @@ impl Scheduler {
             | Input::Request(_)
             | Input::Admin(_)
             | Input::Options(_)
-            | Input::FromScheduler(_) => Err(Refused::NotForMe),
+            | Input::FromScheduler(_) => Err(Refused::StoreInput),
         }
     }
 
@@ -163,12 +165,12 @@ impl Scheduler {
         Ok(())
     }
 
-    fn make_durable(&mut self, cycle: Cycle) -> Result<(), Refused> {
+    fn on_durable(&mut self, cycle: Cycle) -> Result<(), Refused> {
         if cycle != self.written || self.written == self.durable {
             return Err(Refused::UnknownCycle);
         }
         self.durable = cycle;
-        self.ids.durable();
+        self.ids.on_durable();
         Ok(())
     }
 
@@ -178,19 +180,19 @@ impl Scheduler {
         message: &ToScheduler,
         output: &mut Output,
     ) -> Result<(), Refused> {
-        if from == StoreId::SCHEDULER || from.get() > self.ids.id_max() {
+        if from == StoreId::SCHEDULER || from.get() > self.ids.max_id() {
             return Err(Refused::OutOfRange);
         }
         self.ids.observe(from.get());
-        let silence_us = self.now.since(self.heard_at);
-        self.heard_at = self.now;
+        let silence_us = self.now.since(self.last_seen_at);
+        self.last_seen_at = self.now;
         if silence_us >= self.options.disconnected_us {
             // No store has reached the scheduler for a while, so the scheduler itself was probably
             // partitioned. Do not count this time against the stores.
             self.cluster.stores_mut().exclude_downtime(silence_us);
         }
         let (store, is_known) = self.cluster.stores_mut().get_or_add(from, self.now);
-        store.heard_at = self.now;
+        store.last_seen_at = self.now;
         if !is_known {
             self.changed_stores.insert(from);
         }
@@ -199,13 +201,13 @@ impl Scheduler {
                 store.reported = Some(*heartbeat);
                 Ok(())
             }
-            ToScheduler::Region(heartbeat) => self.region_heartbeat(from, heartbeat, output),
+            ToScheduler::Region(heartbeat) => self.handle_region_heartbeat(from, heartbeat, output),
             ToScheduler::AskSplit { region, key } => {
-                let answer = self.ask_split(region, key)?;
-                output.from_scheduler.push((from, answer));
+                let response = self.handle_ask_split(region, key)?;
+                output.from_scheduler.push((from, response));
                 Ok(())
             }
-            ToScheduler::AskPeerIds(change) => self.ask_peer_ids(from, change, output),
+            ToScheduler::AskPeerIds(change) => self.handle_ask_peer_ids(from, change, output),
             ToScheduler::ValidatePeer {
                 region,
                 epoch,
@@ -235,10 +237,10 @@ impl Scheduler {
         output: &mut Output,
     ) {
         let known = self.cluster.map().get(region).map(|info| &info.region);
-        let is_without = |known: &&Region| {
+        let excludes_peer = |known: &&Region| {
             known.epoch.conf_ver > epoch.conf_ver && known.peer(peer.id).is_none()
         };
-        if let Some(known) = known.filter(is_without) {
+        if let Some(known) = known.filter(excludes_peer) {
             let message = FromScheduler::Removed {
                 region: known.clone(),
                 peer: peer.id,
@@ -247,13 +249,13 @@ impl Scheduler {
         }
     }
 
-    fn region_heartbeat(
+    fn handle_region_heartbeat(
         &mut self,
         from: StoreId,
         report: &RegionHeartbeat,
         output: &mut Output,
     ) -> Result<(), Refused> {
-        heartbeat::check(report, from, self.ids.id_max())?;
+        heartbeat::check(report, from, self.ids.max_id())?;
         self.observe_ids(&report.region);
         let info = RegionInfo::from(report);
         let (rules, now) = (self.table, self.now);
@@ -269,22 +271,22 @@ impl Scheduler {
         };
         if !displaced
             .before
-            .is_some_and(|it| it.needs_no_write_for(&info))
+            .is_some_and(|it| it.has_same_persisted_state(&info))
         {
             self.changed_regions.insert(info.id());
         }
         let parent = self.split_parents.remove(&info.id());
-        for gone in displaced.evicted {
-            self.changed_regions.insert(gone.id());
-            if parent == Some(gone.id()) {
+        for evicted in displaced.evicted {
+            self.changed_regions.insert(evicted.id());
+            if parent == Some(evicted.id()) {
                 // This is the region that was split. It will soon report its smaller range.
-                self.operators.await_split_report(gone.id());
+                self.operators.await_split_report(evicted.id());
             } else {
-                self.unwanted.remove(&gone.id());
+                self.orphan_peers.remove(&evicted.id());
             }
         }
         if let Some(parent) = parent {
-            self.inherit(parent, &info, output);
+            self.inherit_operator(parent, &info, output);
         }
         let step = self.operators.dispatch(&info, rules, now);
         output.from_scheduler.extend(step);
@@ -300,8 +302,12 @@ impl Scheduler {
         }
     }
 
-    fn ask_split(&mut self, region: &Region, key: &bytes::Bytes) -> Result<FromScheduler, Refused> {
-        heartbeat::check_shape(region, self.ids.id_max())?;
+    fn handle_ask_split(
+        &mut self,
+        region: &Region,
+        key: &bytes::Bytes,
+    ) -> Result<FromScheduler, Refused> {
+        heartbeat::check_region(region, self.ids.max_id())?;
         let known = self.cluster.map().get(region.id);
         let known = known.ok_or(Refused::UnknownRegion)?.epoch();
         let epoch = region.epoch;
@@ -313,10 +319,10 @@ impl Scheduler {
         }
         self.observe_ids(region);
         let peers = region.peers.len() as u64;
-        let first = self.ids.take(self.table, 1 + peers);
+        let first = self.ids.allocate(self.table, 1 + peers);
         let first = first.ok_or(Refused::NoIds)?;
         let new_peers = (first + 1..=first + peers).map(PeerId::new);
-        if self.split_parents.len() == SPLITS_MAX {
+        if self.split_parents.len() == MAX_PENDING_SPLITS {
             self.split_parents.pop_first();
         }
         self.split_parents.insert(RegionId::new(first), region.id);
@@ -329,16 +335,16 @@ impl Scheduler {
         })
     }
 
-    fn ask_peer_ids(
+    fn handle_ask_peer_ids(
         &mut self,
         from: StoreId,
         change: &VoterChange,
         output: &mut Output,
     ) -> Result<(), Refused> {
-        if change.added.len() > heartbeat::PEERS_MAX {
+        if change.added.len() > heartbeat::MAX_PEERS {
             return Err(Refused::TooManyPeers);
         }
-        let Some(first) = self.ids.take(self.table, change.added.len() as u64) else {
+        let Some(first) = self.ids.allocate(self.table, change.added.len() as u64) else {
             output.admin_replies.push(AdminReply {
                 request: change.request,
                 state: AdminState::Failed(AdminError::SchedulerNotReady),
@@ -381,13 +387,13 @@ impl Scheduler {
             request: event,
             state: result.unwrap_or_else(AdminState::Failed),
         });
-        result.map(drop).map_err(|_| Refused::Impossible)
+        result.map(drop).map_err(|_| Refused::InvalidRequest)
     }
 
     fn cancel(&mut self, region: RegionId, output: &mut Output) -> Result<AdminState, AdminError> {
         self.operators.get(region).ok_or(AdminError::NoOperator)?;
         self.mark_orphan_peer(region, None);
-        self.operators.end(region, OperatorEnd::CalledOff);
+        self.operators.end(region, OperatorEnd::Canceled);
         if let Some(info) = self.cluster.map().get(region).cloned() {
             self.remove_added_replica(&info, output);
         }
@@ -418,7 +424,7 @@ impl Scheduler {
         }
         let operator = Operator::new(
             &info,
-            OperatorReason::ByHand,
+            OperatorReason::Manual,
             steps,
             &self.options,
             self.now,
@@ -476,7 +482,7 @@ impl Scheduler {
             return None;
         }
         let mut ops = first;
-        ops.extend(self.ids.to_write().map(rows::put_ids));
+        ops.extend(self.ids.next_reservation().map(rows::put_ids));
         for id in std::mem::take(&mut self.changed_regions) {
             let info = self.cluster.map().get(id);
             ops.push(info.map_or_else(|| rows::delete_region(id), rows::put_region));

@@ -14,6 +14,7 @@ use crate::{cluster::Cluster, region::RegionInfo};
 pub struct PlanContext<'a> {
     pub cluster: &'a Cluster,
     pub options: &'a SchedulerOptions,
+    /// The current time on the scheduler's clock.
     pub now: StoreTime,
 }
 
@@ -31,7 +32,7 @@ impl PlanContext<'_> {
     pub fn unreachable_at(&self, store: StoreId) -> Option<StoreTime> {
         let store = self.cluster.stores().get(store)?;
         let at = store
-            .heard_at
+            .last_seen_at
             .get()
             .saturating_add(self.options.disconnected_us);
         Some(StoreTime::new(at.min(MAX_SAFE)))
@@ -41,8 +42,8 @@ impl PlanContext<'_> {
     /// is on a reachable store that is not offline.
     #[must_use]
     pub fn can_lead(&self, info: &RegionInfo, peer: PeerMeta) -> bool {
-        let votes = info.region.peer(peer.id) == Some(peer) && !info.is_learner(peer.id);
-        votes && !info.is_pending(peer.id) && self.can_receive(peer.store)
+        let is_voter = info.region.peer(peer.id) == Some(peer) && !info.is_learner(peer.id);
+        is_voter && !info.is_pending(peer.id) && self.can_receive(peer.store)
     }
 }
 
@@ -61,20 +62,20 @@ pub fn add_peer(options: &SchedulerOptions, peer: PeerMeta) -> Vec<OperatorStep>
 }
 
 /// Returns the steps that remove the peer on store `from`. If it is the leader, leadership is first
-/// transferred to a suitable follower, falling back to `or`. Returns `None` if `from` has no peer
+/// transferred to a suitable follower, or else to `fallback`. Returns `None` if `from` has no peer
 /// or there is no successor.
 #[must_use]
 pub fn remove_peer(
     ctx: &PlanContext<'_>,
     info: &RegionInfo,
     from: StoreId,
-    or: Option<PeerMeta>,
+    fallback: Option<PeerMeta>,
 ) -> Option<Vec<OperatorStep>> {
     let peer = info.region.peer_on(from)?;
     let mut steps = Vec::new();
     if info.leader_store() == Some(from) {
-        let able = info.followers().find(|it| ctx.can_lead(info, *it));
-        let to = able.or(or)?;
+        let eligible = info.followers().find(|it| ctx.can_lead(info, *it));
+        let to = eligible.or(fallback)?;
         steps.push(OperatorStep::TransferLeader { to });
     }
     steps.push(OperatorStep::RemovePeer { peer });

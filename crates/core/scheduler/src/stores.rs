@@ -16,10 +16,10 @@ pub struct StoreInfo {
     pub state: StoreState,
     /// The time of the store's last message. Initially, when the store was discovered or the
     /// scheduler started.
-    pub heard_at: StoreTime,
+    pub last_seen_at: StoreTime,
     /// Statistics computed from region heartbeats. Must be updated whenever the region map changes.
     pub status: StoreStatus,
-    /// The store's last heartbeat.
+    /// The store's last heartbeat, or `None` if it has sent none since the scheduler started.
     pub reported: Option<StoreHeartbeat>,
 }
 
@@ -30,7 +30,7 @@ impl StoreInfo {
         Self {
             id,
             state: StoreState::Up,
-            heard_at: now,
+            last_seen_at: now,
             status: StoreStatus::default(),
             reported: None,
         }
@@ -40,7 +40,7 @@ impl StoreInfo {
     /// its last message.
     #[must_use]
     pub fn health(&self, options: &SchedulerOptions, now: StoreTime) -> StoreHealth {
-        let silent_us = now.since(self.heard_at);
+        let silent_us = now.since(self.last_seen_at);
         if silent_us >= options.store_down_us {
             StoreHealth::Down
         } else if silent_us >= options.disconnected_us {
@@ -64,19 +64,23 @@ impl StoreInfo {
     }
 }
 
+/// All stores known to the scheduler.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
 pub struct Stores(SortedMap<StoreId, StoreInfo>);
 
 impl Stores {
+    /// Returns the store with this ID, if it is known.
     #[must_use]
     pub fn get(&self, id: StoreId) -> Option<&StoreInfo> {
         self.0.get(&id)
     }
 
+    /// All stores, sorted by ID.
     pub fn iter(&self) -> impl Iterator<Item = &StoreInfo> {
         self.0.values()
     }
 
+    /// Inserts or replaces a store.
     pub fn put(&mut self, store: StoreInfo) {
         self.0.insert(store.id, store);
     }
@@ -85,11 +89,11 @@ impl Stores {
         self.0.get_mut(&id)
     }
 
-    /// Advances every store's `heard_at` by `us`, to exclude that period from health checks.
+    /// Advances every store's `last_seen_at` by `us`, to exclude that period from health checks.
     pub(crate) fn exclude_downtime(&mut self, us: u64) {
         for store in self.0.values_mut() {
-            let heard_at = store.heard_at.get().saturating_add(us).min(MAX_SAFE);
-            store.heard_at = StoreTime::new(heard_at);
+            let last_seen_at = store.last_seen_at.get().saturating_add(us).min(MAX_SAFE);
+            store.last_seen_at = StoreTime::new(last_seen_at);
         }
     }
 

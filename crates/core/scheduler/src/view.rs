@@ -12,7 +12,7 @@ impl Scheduler {
             store: store.id,
             state: store.state,
             health: store.health(&self.options, self.now),
-            heard_at: store.heard_at,
+            heard_at: store.last_seen_at,
             status: store.status,
             reported: store.reported,
         });

@@ -13,10 +13,10 @@ use types::{
 };
 
 use crate::{
-    patrol::{MockLeaders, on_three_stores},
+    patrol::{MockLeaders, regions_on_three_stores},
     support::{
-        EVENT, Rig, asks_split, config, epoch, first_region, heartbeat, passive, peer, region,
-        store,
+        EVENT, Harness, ask_split_input, config, epoch, first_region, heartbeat, passive, peer,
+        region, store,
     },
 };
 
@@ -38,25 +38,25 @@ static NO_MARGIN: Rules = Rules {
     ..CORRECT
 };
 
-static ANY_LEADER_MOVES: Rules = Rules {
-    is_worth_leading: |source, target| source > target,
+static NO_LEADER_MARGIN: Rules = Rules {
+    should_transfer_leader: |source, target| source > target,
     ..CORRECT
 };
 
-static NEVER_OVERTAKEN: Rules = Rules {
-    is_overtaken: |_| false,
+static NO_CONF_VER_CHECK: Rules = Rules {
+    is_superseded: |_| false,
     ..CORRECT
 };
 
-static HANDS_OUT_ANY_ID: Rules = Rules {
-    may_hand_out: |_, _, _| true,
+static ALLOCATES_UNRESERVED_IDS: Rules = Rules {
+    may_allocate: |_, _, _| true,
     ..CORRECT
 };
 
 /// Splits the region and reports both halves, then has a partitioned leader report the old region.
 /// Returns the region that key `z` routes to.
-fn after_an_old_leader_spoke(rules: &'static Rules) -> Option<u64> {
-    let mut rig = Rig::by(config(passive()), rules);
+fn route_after_stale_heartbeat(rules: &'static Rules) -> Option<u64> {
+    let mut rig = Harness::with_rules(config(passive()), rules);
     let old = heartbeat(&first_region());
     rig.region_heartbeat(&old);
     let peers = [peer(2, 2), peer(3, 3)];
@@ -71,14 +71,17 @@ fn after_an_old_leader_spoke(rules: &'static Rules) -> Option<u64> {
 
 #[test]
 fn x21_accepting_all_heartbeats_restores_stale_map() {
-    assert_eq!(after_an_old_leader_spoke(&CORRECT), Some(9));
-    assert_eq!(after_an_old_leader_spoke(&ACCEPTS_EVERY_HEARTBEAT), Some(1));
+    assert_eq!(route_after_stale_heartbeat(&CORRECT), Some(9));
+    assert_eq!(
+        route_after_stale_heartbeat(&ACCEPTS_EVERY_HEARTBEAT),
+        Some(1)
+    );
 }
 
 /// Counts the steps sent to a nearly balanced cluster between 100 s and 200 s.
-fn steps_of_a_balanced_cluster(rules: &'static Rules, options: SchedulerOptions) -> u64 {
-    let rig = Rig::by(config(options), rules);
-    let mut cluster = MockLeaders::new(rig, on_three_stores(5));
+fn count_steady_state_steps(rules: &'static Rules, options: SchedulerOptions) -> u64 {
+    let rig = Harness::with_rules(config(options), rules);
+    let mut cluster = MockLeaders::new(rig, regions_on_three_stores(5));
     for _ in 0..100 {
         cluster.run_second(&[1, 2, 3, 4]);
     }
@@ -95,8 +98,8 @@ fn x22_replicas_oscillate_without_margin() {
         balance_region: true,
         ..passive()
     };
-    assert_eq!(steps_of_a_balanced_cluster(&CORRECT, options), 0);
-    let steps = steps_of_a_balanced_cluster(&NO_MARGIN, options);
+    assert_eq!(count_steady_state_steps(&CORRECT, options), 0);
+    let steps = count_steady_state_steps(&NO_MARGIN, options);
     assert!(steps > 50, "only {steps} steps");
 }
 
@@ -106,16 +109,16 @@ fn leaders_oscillate_without_margin() {
         balance_leader: true,
         ..passive()
     };
-    assert_eq!(steps_of_a_balanced_cluster(&CORRECT, options), 0);
-    let steps = steps_of_a_balanced_cluster(&ANY_LEADER_MOVES, options);
+    assert_eq!(count_steady_state_steps(&CORRECT, options), 0);
+    let steps = count_steady_state_steps(&NO_LEADER_MARGIN, options);
     assert!(steps > 50, "only {steps} steps");
 }
 
 #[test]
 fn stale_operator_continues_without_conf_ver_check() {
-    let told_after_a_foreign_change = |rules| {
-        let mut rig = Rig::by(config(passive()), rules);
-        rig.stores_report(&[4]);
+    let run_with_concurrent_change = |rules| {
+        let mut rig = Harness::with_rules(config(passive()), rules);
+        rig.store_heartbeats(&[4]);
         rig.region_heartbeat(&heartbeat(&first_region()));
         let (region, to) = (first_region().id, store(4));
         rig.request_operator(OperatorRequest::MovePeer {
@@ -126,38 +129,38 @@ fn stale_operator_continues_without_conf_ver_check() {
         let mut message = heartbeat(&first_region());
         message.region.peers.pop();
         message.region.epoch.conf_ver += 1;
-        let told = rig.region_heartbeat(&message).len();
+        let sent = rig.region_heartbeat(&message).len();
         let end = rig
             .scheduler
             .operators()
             .ended()
             .last()
             .and_then(|it| it.end);
-        (told, end)
+        (sent, end)
     };
     assert_eq!(
-        told_after_a_foreign_change(&CORRECT),
-        (0, Some(OperatorEnd::Overtaken))
+        run_with_concurrent_change(&CORRECT),
+        (0, Some(OperatorEnd::Superseded))
     );
-    assert_eq!(told_after_a_foreign_change(&NEVER_OVERTAKEN), (1, None));
+    assert_eq!(run_with_concurrent_change(&NO_CONF_VER_CHECK), (1, None));
 }
 
 #[test]
 fn ids_are_reused_if_allocated_before_durable() {
-    let named_around_a_crash = |rules| {
-        let mut rig = Rig::held(config(passive()), rules);
-        let mut words = Vec::new();
+    let allocate_across_crash = |rules| {
+        let mut rig = Harness::with_manual_disk(config(passive()), rules);
+        let mut responses = Vec::new();
         for _ in 0..2 {
-            let output = rig.give(vec![asks_split(&first_region(), "m")]);
-            words.extend(output.from_scheduler);
-            rig.restart().expect("an empty disk is sound");
+            let output = rig.deliver(vec![ask_split_input(&first_region(), "m")]);
+            responses.extend(output.from_scheduler);
+            rig.restart().expect("empty disk should boot");
         }
-        words
+        responses
     };
-    assert_eq!(named_around_a_crash(&CORRECT), []);
-    let words = named_around_a_crash(&HANDS_OUT_ANY_ID);
-    assert_eq!(words.len(), 2);
-    assert_eq!(words[0], words[1]);
+    assert_eq!(allocate_across_crash(&CORRECT), []);
+    let responses = allocate_across_crash(&ALLOCATES_UNRESERVED_IDS);
+    assert_eq!(responses.len(), 2);
+    assert_eq!(responses[0], responses[1]);
 }
 
 #[test]
@@ -165,12 +168,12 @@ fn rules_are_selected_by_name_from_registry() {
     let registry = RuleRegistry::new(|name| {
         (name == "accepts_every_heartbeat").then_some(&ACCEPTS_EVERY_HEARTBEAT)
     });
-    assert!(registry.knows("accepts_every_heartbeat") && !registry.knows("other"));
+    assert!(registry.contains("accepts_every_heartbeat") && !registry.contains("other"));
     let (mut output, now) = (Output::default(), StoreTime::ZERO);
     let (config, image) = (config(passive()), DiskImage::default());
     let scheduler = Scheduler::boot_with(&config, registry, &image, now, EVENT, &mut output);
-    let mut scheduler = scheduler.expect("an empty disk is sound");
-    let mut give = |input: Input| {
+    let mut scheduler = scheduler.expect("empty disk should boot");
+    let mut deliver = |input: Input| {
         let inputs = vec![Delivered {
             event: EVENT,
             input,
@@ -179,11 +182,11 @@ fn rules_are_selected_by_name_from_registry() {
         scheduler.view()
     };
     let old = region(1, ("", ""), epoch(0, 0), &[peer(1, 1)]);
-    let refused = give(crate::support::says(&heartbeat(&old))).refused;
+    let refused = deliver(crate::support::heartbeat_input(&heartbeat(&old))).refused;
     assert_eq!(refused, 1);
     let name = Some("accepts_every_heartbeat".to_owned());
-    assert_eq!(give(Input::Rules(name.clone())).rules, name);
-    let view = give(crate::support::says(&heartbeat(&old)));
+    assert_eq!(deliver(Input::Rules(name.clone())).rules, name);
+    let view = deliver(crate::support::heartbeat_input(&heartbeat(&old)));
     assert_eq!((view.refused, &view.regions[0].region), (1, &old));
-    assert_eq!(give(Input::Rules(None)).rules, None);
+    assert_eq!(deliver(Input::Rules(None)).rules, None);
 }

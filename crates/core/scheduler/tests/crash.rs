@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use raftstore::rows::{self, Content};
-use scheduler::{Refused, Scheduler, ids::BLOCK, rules::CORRECT};
+use scheduler::{Refused, Scheduler, ids::BLOCK_SIZE, rules::CORRECT};
 use types::{
     disk::{DiskImage, RowKey, SchedulerKey},
     id::{MAX_SAFE, StoreId},
@@ -12,12 +12,12 @@ use types::{
 };
 
 use crate::support::{
-    EVENT, Rig, asks_split, config, epoch, first_region, heartbeat, only_step, passive, peer,
-    region, store,
+    EVENT, Harness, ask_split_input, config, epoch, first_region, heartbeat, only_step, passive,
+    peer, region, store,
 };
 
 /// Returns the newly allocated IDs in `message`.
-fn named(message: &FromScheduler) -> Vec<u64> {
+fn allocated_ids(message: &FromScheduler) -> Vec<u64> {
     match message {
         FromScheduler::SplitIds {
             new_region,
@@ -43,54 +43,54 @@ fn named(message: &FromScheduler) -> Vec<u64> {
 
 #[test]
 fn ids_are_not_allocated_before_reservation() {
-    let mut rig = Rig::held(config(passive()), &CORRECT);
+    let mut rig = Harness::with_manual_disk(config(passive()), &CORRECT);
     rig.region_heartbeat(&heartbeat(&first_region()));
-    assert_eq!(rig.asks_split(&first_region(), "m"), None);
-    rig.stores_report(&[4]);
+    assert_eq!(rig.request_split(&first_region(), "m"), None);
+    rig.store_heartbeats(&[4]);
     let request = OperatorRequest::AddPeer {
         region: first_region().id,
         store: store(4),
     };
     assert_eq!(rig.request_operator(request.clone()), []);
     assert_eq!(rig.scheduler.refused()[&Refused::NoIds], 1);
-    assert_eq!(rig.scheduler.refused()[&Refused::Impossible], 1);
-    rig.close_write();
+    assert_eq!(rig.scheduler.refused()[&Refused::InvalidRequest], 1);
+    rig.complete_write();
     let message = rig
-        .asks_split(&first_region(), "m")
-        .expect("ids are reserved now");
+        .request_split(&first_region(), "m")
+        .expect("IDs should be reserved");
     // IDs up to 4 are already used by stores 1 to 4, peers 1 to 3 and region 1.
-    assert_eq!(named(&message), [6, 7, 8, 5]);
+    assert_eq!(allocated_ids(&message), [6, 7, 8, 5]);
     assert_eq!(rig.request_operator(request).len(), 1);
 }
 
 /// Requests IDs while crashing the scheduler at write `crash_at` and again two writes later. The
 /// interrupted write is persisted if `is_durable`, and lost otherwise. Returns all allocated IDs.
-fn ids_with_a_crash(crash_at: u64, is_durable: bool) -> Vec<u64> {
-    let mut rig = Rig::held(config(passive()), &CORRECT);
+fn allocate_ids_with_crash(crash_at: u64, is_durable: bool) -> Vec<u64> {
+    let mut rig = Harness::with_manual_disk(config(passive()), &CORRECT);
     let mut ids = Vec::new();
     let (mut writes, mut crashes) = (0, 0);
     for round in 0..900 {
-        let output = rig.give(vec![asks_split(&first_region(), "m")]);
+        let output = rig.deliver(vec![ask_split_input(&first_region(), "m")]);
         ids.extend(
             output
                 .from_scheduler
                 .iter()
-                .flat_map(|(_, message)| named(message)),
+                .flat_map(|(_, message)| allocated_ids(message)),
         );
-        if rig.open.is_none() || round % 3 == 1 {
+        if rig.pending_write.is_none() || round % 3 == 1 {
             continue;
         }
         writes += 1;
         if writes != crash_at && writes != crash_at + 2 {
-            rig.close_write();
+            rig.complete_write();
             continue;
         }
         crashes += 1;
         if is_durable {
-            let write = rig.open.take().expect("it is open");
+            let write = rig.pending_write.take().expect("a write should be pending");
             rig.disk.apply(&write);
         }
-        rig.restart().expect("its disk is sound");
+        rig.restart().expect("restart should succeed");
     }
     assert_eq!(crashes, 2, "crash at write {crash_at}");
     ids
@@ -100,7 +100,7 @@ fn ids_with_a_crash(crash_at: u64, is_durable: bool) -> Vec<u64> {
 fn ids_are_unique_after_crash_at_any_write() {
     for crash_at in 1..=4 {
         for is_durable in [false, true] {
-            let ids = ids_with_a_crash(crash_at, is_durable);
+            let ids = allocate_ids_with_crash(crash_at, is_durable);
             let distinct: BTreeSet<u64> = ids.iter().copied().collect();
             assert_eq!(
                 distinct.len(),
@@ -119,64 +119,69 @@ fn ids_start_above_bootstrap_region_ids() {
     for (region, peer_id, on, next) in [(9, 2, 3, 10), (1, 8, 3, 9), (1, 2, 7, 8)] {
         config.first_region =
             crate::support::region(region, ("", ""), epoch(1, 1), &[peer(peer_id, on)]);
-        let view = Rig::by(config.clone(), &CORRECT).scheduler.view();
-        assert_eq!((view.next_id, view.reserved_to), (next, next + BLOCK));
+        let view = Harness::with_rules(config.clone(), &CORRECT)
+            .scheduler
+            .view();
+        assert_eq!((view.next_id, view.reserved_to), (next, next + BLOCK_SIZE));
     }
 }
 
 #[test]
 fn ids_in_use_are_never_allocated() {
-    let mut rig = Rig::new(passive());
-    let by_hand = region(
+    let mut rig = Harness::new(passive());
+    let existing = region(
         2_000,
         ("", ""),
         epoch(2, 2),
         &[peer(3_000, 1), peer(2_500, 2)],
     );
-    rig.region_heartbeat(&heartbeat(&by_hand));
+    rig.region_heartbeat(&heartbeat(&existing));
     let message = rig
-        .asks_split(&by_hand, "m")
-        .expect("ids were reserved again");
-    assert_eq!(named(&message), [3_002, 3_003, 3_001]);
-    rig.restart().expect("its disk is sound");
+        .request_split(&existing, "m")
+        .expect("IDs should be reserved again");
+    assert_eq!(allocated_ids(&message), [3_002, 3_003, 3_001]);
+    rig.restart().expect("restart should succeed");
     let message = rig
-        .asks_split(&by_hand, "m")
-        .expect("a new block was reserved");
-    assert_eq!(*named(&message).last().expect("a region"), 3_001 + BLOCK);
+        .request_split(&existing, "m")
+        .expect("a new block should be reserved");
+    assert_eq!(
+        *allocated_ids(&message).last().expect("no IDs"),
+        3_001 + BLOCK_SIZE
+    );
 }
 
 #[test]
 fn restart_restores_stores_and_regions() {
-    let mut rig = Rig::new(passive());
-    rig.stores_report(&[1, 2, 3, 4, 5]);
+    let mut rig = Harness::new(passive());
+    rig.store_heartbeats(&[1, 2, 3, 4, 5]);
     rig.region_heartbeat(&heartbeat(&first_region()));
     rig.request_operator(OperatorRequest::TakeOffline { store: store(5) });
-    let kept = |rig: &Rig| {
+    let persisted = |rig: &Harness| {
         let view = rig.scheduler.view();
         let stores = view.stores.iter().map(|it| (it.store, it.state));
         let regions = view.regions.iter().map(|it| (it.region.clone(), it.leader));
         (stores.collect::<Vec<_>>(), regions.collect::<Vec<_>>())
     };
-    let before = kept(&rig);
+    let before = persisted(&rig);
     assert_eq!(before.0[4], (store(5), StoreState::Offline));
-    rig.restart().expect("its disk is sound");
-    assert_eq!(kept(&rig), before);
+    rig.restart().expect("restart should succeed");
+    assert_eq!(persisted(&rig), before);
     rig.request_operator(OperatorRequest::BringOnline { store: store(5) });
-    rig.restart().expect("its disk is sound");
-    assert_eq!(kept(&rig).0[4], (store(5), StoreState::Up));
+    rig.restart().expect("restart should succeed");
+    assert_eq!(persisted(&rig).0[4], (store(5), StoreState::Up));
 }
 
 #[test]
 fn repair_waits_for_heartbeats_after_restart() {
-    let mut rig = Rig::new(SchedulerOptions {
+    let mut rig = Harness::new(SchedulerOptions {
         repair: true,
         ..passive()
     });
     let small = region(1, ("", ""), epoch(1, 1), &[peer(1, 1)]);
-    rig.stores_report(&[1, 2, 3]);
+    rig.store_heartbeats(&[1, 2, 3]);
     assert_eq!(rig.region_heartbeat(&heartbeat(&small)).len(), 1);
-    rig.restart().expect("its disk is sound");
-    assert_eq!(rig.stores_report(&[1, 2, 3]), []);
+    rig.restart().expect("restart should succeed");
+    assert_eq!(rig.store_heartbeats(&[1, 2, 3]), []);
     assert!(!rig.scheduler.view().is_prepared);
     let (_, step) = only_step(&rig.region_heartbeat(&heartbeat(&small)));
     assert!(matches!(step, OperatorStep::AddPeer { .. }));
@@ -184,16 +189,19 @@ fn repair_waits_for_heartbeats_after_restart() {
 
 #[test]
 fn changes_are_batched_while_write_is_pending() {
-    let mut rig = Rig::held(config(passive()), &CORRECT);
-    let first = rig.open.clone().expect("an empty disk is written at once");
+    let mut rig = Harness::with_manual_disk(config(passive()), &CORRECT);
+    let first = rig
+        .pending_write
+        .clone()
+        .expect("expected a bootstrap write");
     rig.region_heartbeat(&heartbeat(&first_region()));
-    rig.stores_report(&[4]);
-    assert_eq!(rig.open.as_ref(), Some(&first));
-    rig.close_write();
-    let second = rig.open.as_ref().expect("something has changed");
+    rig.store_heartbeats(&[4]);
+    assert_eq!(rig.pending_write.as_ref(), Some(&first));
+    rig.complete_write();
+    let second = rig.pending_write.as_ref().expect("expected a second write");
     assert_eq!((first.cycle.get(), second.cycle.get()), (1, 2));
-    rig.close_write();
-    assert_eq!(rig.open, None);
+    rig.complete_write();
+    assert_eq!(rig.pending_write, None);
     let keys: Vec<RowKey> = rig
         .disk
         .image()
@@ -221,18 +229,18 @@ fn changes_are_batched_while_write_is_pending() {
 
 #[test]
 fn size_only_heartbeat_triggers_no_write() {
-    let mut rig = Rig::held(config(passive()), &CORRECT);
+    let mut rig = Harness::with_manual_disk(config(passive()), &CORRECT);
     rig.region_heartbeat(&heartbeat(&first_region()));
-    while rig.open.is_some() {
-        rig.close_write();
+    while rig.pending_write.is_some() {
+        rig.complete_write();
     }
     let mut message = heartbeat(&first_region());
     message.approximate_size = Some(77);
     rig.region_heartbeat(&message);
-    assert_eq!(rig.open, None);
+    assert_eq!(rig.pending_write, None);
 }
 
-fn boots(image: &DiskImage, owner: StoreId) -> Result<Scheduler, Stop> {
+fn try_boot(image: &DiskImage, owner: StoreId) -> Result<Scheduler, Stop> {
     let mut config = config(passive());
     config.store = owner;
     let (now, mut output) = (types::time::StoreTime::ZERO, Output::default());
@@ -241,12 +249,12 @@ fn boots(image: &DiskImage, owner: StoreId) -> Result<Scheduler, Stop> {
 
 #[test]
 fn boot_fails_on_corrupt_or_foreign_disk() {
-    let mut rig = Rig::new(passive());
-    rig.stores_report(&[1, 2]);
+    let mut rig = Harness::new(passive());
+    rig.store_heartbeats(&[1, 2]);
     rig.region_heartbeat(&heartbeat(&first_region()));
     let image = rig.disk.image();
-    assert!(boots(&image, StoreId::SCHEDULER).is_ok());
-    let foreign = boots(&image, store(1)).map(|_| ());
+    assert!(try_boot(&image, StoreId::SCHEDULER).is_ok());
+    let foreign = try_boot(&image, store(1)).map(|_| ());
     assert!(
         matches!(foreign, Err(Stop::ForeignDisk { .. })),
         "{foreign:?}"
@@ -256,7 +264,7 @@ fn boot_fails_on_corrupt_or_foreign_disk() {
         let mut bytes = flipped.rows[at].value.bytes.to_vec();
         bytes[0] ^= 1;
         flipped.rows[at].value.bytes = bytes.into();
-        let found = boots(&flipped, StoreId::SCHEDULER).map(|_| ());
+        let found = try_boot(&flipped, StoreId::SCHEDULER).map(|_| ());
         assert!(
             matches!(found, Err(Stop::CorruptRow { .. })),
             "row {at}: {found:?}"
@@ -269,7 +277,7 @@ fn boot_fails_on_corrupt_or_foreign_disk() {
     ] {
         let mut without = image.clone();
         without.rows.retain(|row| row.key != key);
-        let found = boots(&without, StoreId::SCHEDULER).map(|_| ());
+        let found = try_boot(&without, StoreId::SCHEDULER).map(|_| ());
         assert!(
             matches!(found, Err(Stop::CorruptRow { .. })),
             "{key:?}: {found:?}"
@@ -279,8 +287,8 @@ fn boot_fails_on_corrupt_or_foreign_disk() {
 
 #[test]
 fn boot_fails_when_row_does_not_match_its_key() {
-    let mut rig = Rig::new(passive());
-    rig.stores_report(&[4]);
+    let mut rig = Harness::new(passive());
+    rig.store_heartbeats(&[4]);
     let image = rig.disk.image();
     let key = |key| RowKey::Scheduler(key);
     let (r1, s4) = (first_region().id, store(4));
@@ -297,13 +305,13 @@ fn boot_fails_when_row_does_not_match_its_key() {
     ];
     for (from, to) in moves {
         let row = image.rows.iter().find(|row| row.key == key(from));
-        let bytes = row.expect("it is kept").value.bytes.clone();
+        let bytes = row.expect("row should exist").value.bytes.clone();
         let mut other = image.clone();
         other.rows.retain(|row| row.key != key(to));
         other
             .rows
             .push(rows::encode(key(to), &Content::Scheduler(bytes)));
-        let found = boots(&other, StoreId::SCHEDULER).map(|_| ());
+        let found = try_boot(&other, StoreId::SCHEDULER).map(|_| ());
         assert!(
             matches!(found, Err(Stop::CorruptRow { .. })),
             "{to:?}: {found:?}"
@@ -313,7 +321,7 @@ fn boot_fails_when_row_does_not_match_its_key() {
 
 #[test]
 fn boot_fails_on_overlapping_regions() {
-    let mut rig = Rig::new(passive());
+    let mut rig = Harness::new(passive());
     rig.region_heartbeat(&heartbeat(&first_region()));
     let mut image = rig.disk.image();
     let other = region(9, ("m", ""), epoch(1, 2), &[peer(11, 2)]);
@@ -327,7 +335,7 @@ fn boot_fails_on_overlapping_regions() {
         .into_iter()
         .filter(|row| is_other(&row.key));
     image.rows.extend(more);
-    let found = boots(&image, StoreId::SCHEDULER).map(|_| ());
+    let found = try_boot(&image, StoreId::SCHEDULER).map(|_| ());
     assert!(
         matches!(found, Err(Stop::InconsistentDisk { .. })),
         "{found:?}"
@@ -336,7 +344,7 @@ fn boot_fails_on_overlapping_regions() {
 
 #[test]
 fn every_row_has_readable_fields() {
-    let mut rig = Rig::new(passive());
+    let mut rig = Harness::new(passive());
     rig.region_heartbeat(&heartbeat(&first_region()));
     for row in rig.disk.image().rows {
         let fields = scheduler::fields(&row);
@@ -350,15 +358,15 @@ fn every_row_has_readable_fields() {
 
 #[test]
 fn allocation_continues_above_seen_max() {
-    let mut rig = Rig::new(passive());
+    let mut rig = Harness::new(passive());
     let last = MAX_SAFE / 2;
     let huge = region(last, ("", ""), epoch(2, 2), &[peer(last - 1, 1)]);
     rig.region_heartbeat(&heartbeat(&huge));
     let message = rig
-        .asks_split(&huge, "m")
-        .expect("half of all ids are left");
-    assert_eq!(named(&message), [last + 2, last + 1]);
-    // IDs above `SEEN_MAX` are accepted because this scheduler allocated them.
+        .request_split(&huge, "m")
+        .expect("allocation should succeed");
+    assert_eq!(allocated_ids(&message), [last + 2, last + 1]);
+    // IDs above `MAX_OBSERVED_ID` are accepted because this scheduler allocated them.
     let right = region(last + 1, ("m", ""), epoch(2, 3), &[peer(last + 2, 1)]);
     rig.region_heartbeat(&heartbeat(&right));
     assert_eq!(rig.route("z").map(|it| it.region.id), Some(right.id));

@@ -1,6 +1,6 @@
 //! Tests that invalid messages are rejected and counted, and never cause a panic.
 
-use scheduler::{Refused, heartbeat::PEERS_MAX, region::RegionInfo, rng::Rng};
+use scheduler::{Refused, heartbeat::MAX_PEERS, region::RegionInfo, rng::Rng};
 use types::{
     id::{Cycle, MAX_SAFE, PeerId, RegionId, StoreId},
     io::Input,
@@ -13,13 +13,14 @@ use types::{
 };
 
 use crate::support::{
-    Rig, asks_split, epoch, first_region, heartbeat, options, passive, peer, region, says, store,
+    Harness, ask_split_input, epoch, first_region, heartbeat, heartbeat_input, options, passive,
+    peer, region, store,
 };
 
-fn is_refused(rig: &mut Rig, input: &Input, reason: Refused) {
+fn assert_rejected(rig: &mut Harness, input: &Input, reason: Refused) {
     let before = rig.scheduler.refused().get(&reason).copied();
     let cluster = rig.scheduler.cluster().map().clone();
-    let output = rig.give(vec![input.clone()]);
+    let output = rig.deliver(vec![input.clone()]);
     assert_eq!(output.from_scheduler, [], "{input:?}");
     let after = rig.scheduler.refused().get(&reason).copied();
     assert_eq!(after, Some(before.unwrap_or(0) + 1), "{input:?}");
@@ -29,24 +30,24 @@ fn is_refused(rig: &mut Rig, input: &Input, reason: Refused) {
 type Change = fn(&mut RegionHeartbeat);
 
 /// Sends a heartbeat for region 1 with each change in turn, and checks the rejection reason.
-fn each_is_refused(changes: &[(Change, Refused)]) {
-    let mut rig = Rig::new(passive());
+fn assert_each_rejected(changes: &[(Change, Refused)]) {
+    let mut rig = Harness::new(passive());
     rig.region_heartbeat(&heartbeat(&first_region()));
     for (change, reason) in changes {
         let mut message = heartbeat(&first_region());
         change(&mut message);
-        is_refused(&mut rig, &says(&message), *reason);
+        assert_rejected(&mut rig, &heartbeat_input(&message), *reason);
     }
 }
 
 #[test]
 fn malformed_heartbeats_are_rejected() {
-    use Refused::{BadLeader, DoublePeer, EmptyRange, NoPeers, TooManyPeers, UnknownMember};
-    each_is_refused(&[
+    use Refused::{BadLeader, DuplicatePeer, EmptyRange, NoPeers, TooManyPeers, UnknownMember};
+    assert_each_rejected(&[
         (|it| it.region.peers.clear(), NoPeers),
         (|it| it.region.peers = too_many_peers(), TooManyPeers),
-        (|it| it.region.peers[1] = peer(1, 2), DoublePeer),
-        (|it| it.region.peers[1] = peer(2, 1), DoublePeer),
+        (|it| it.region.peers[1] = peer(1, 2), DuplicatePeer),
+        (|it| it.region.peers[1] = peer(2, 1), DuplicatePeer),
         (|it| it.leader = peer(9, 1), BadLeader),
         (|it| it.learners = vec![PeerId::new(1)], BadLeader),
         (|it| it.pending = vec![PeerId::new(9)], UnknownMember),
@@ -54,10 +55,10 @@ fn malformed_heartbeats_are_rejected() {
         (|it| set_range(it, b"m"), EmptyRange),
         (|it| set_range(it, b"z"), EmptyRange),
     ]);
-    let mut rig = Rig::new(passive());
+    let mut rig = Harness::new(passive());
     let message = ToScheduler::Region(heartbeat(&first_region()));
     let from = store(2);
-    is_refused(&mut rig, &Input::ToScheduler { from, message }, BadLeader);
+    assert_rejected(&mut rig, &Input::ToScheduler { from, message }, BadLeader);
 }
 
 /// Sets the key range to start at `start` and end at `m`.
@@ -67,13 +68,13 @@ fn set_range(message: &mut RegionHeartbeat, start: &[u8]) {
 }
 
 fn too_many_peers() -> Vec<PeerMeta> {
-    (1..=PEERS_MAX as u64 + 1).map(|id| peer(id, id)).collect()
+    (1..=MAX_PEERS as u64 + 1).map(|id| peer(id, id)).collect()
 }
 
 #[test]
 fn invalid_ids_and_stale_epochs_are_rejected() {
     use Refused::{OutOfRange, StaleHeartbeat};
-    each_is_refused(&[
+    assert_each_rejected(&[
         (|it| it.region.id = RegionId::ZERO, OutOfRange),
         (|it| it.region.peers[1] = peer(0, 2), OutOfRange),
         (|it| it.region.peers[1] = peer(2, 0), OutOfRange),
@@ -88,42 +89,50 @@ fn invalid_ids_and_stale_epochs_are_rejected() {
 
 #[test]
 fn invalid_split_requests_are_rejected() {
-    let mut rig = Rig::new(passive());
+    let mut rig = Harness::new(passive());
     let mut current = first_region();
     current.epoch = epoch(2, 2);
     rig.region_heartbeat(&heartbeat(&current));
     let mut unknown = current.clone();
     unknown.id = RegionId::new(9);
-    is_refused(&mut rig, &asks_split(&unknown, "m"), Refused::UnknownRegion);
+    assert_rejected(
+        &mut rig,
+        &ask_split_input(&unknown, "m"),
+        Refused::UnknownRegion,
+    );
     for old in [epoch(1, 2), epoch(2, 1)] {
         let mut stale = current.clone();
         stale.epoch = old;
-        is_refused(&mut rig, &asks_split(&stale, "m"), Refused::StaleEpoch);
+        assert_rejected(&mut rig, &ask_split_input(&stale, "m"), Refused::StaleEpoch);
     }
-    is_refused(&mut rig, &asks_split(&current, ""), Refused::BadSplitKey);
+    assert_rejected(
+        &mut rig,
+        &ask_split_input(&current, ""),
+        Refused::BadSplitKey,
+    );
     let mut part = current.clone();
     part.end = b"m".to_vec().into();
-    is_refused(&mut rig, &asks_split(&part, "m"), Refused::BadSplitKey);
-    let mut nobody = current.clone();
+    assert_rejected(&mut rig, &ask_split_input(&part, "m"), Refused::BadSplitKey);
+    let mut empty = current.clone();
     let message = ToScheduler::AskSplit {
         region: {
-            nobody.peers.clear();
-            nobody
+            empty.peers.clear();
+            empty
         },
         key: b"m".to_vec().into(),
     };
     let from = store(1);
-    is_refused(
+    assert_rejected(
         &mut rig,
         &Input::ToScheduler { from, message },
         Refused::NoPeers,
     );
-    assert!(rig.asks_split(&current, "m").is_some());
+    assert!(rig.request_split(&current, "m").is_some());
 }
 
 #[test]
 fn unexpected_inputs_are_rejected() {
-    let mut rig = Rig::new(passive());
+    let mut rig = Harness::new(passive());
     let message = ToScheduler::Store(StoreHeartbeat {
         regions: 0,
         leaders: 0,
@@ -134,31 +143,31 @@ fn unexpected_inputs_are_rejected() {
             from,
             message: message.clone(),
         };
-        is_refused(&mut rig, &input, Refused::OutOfRange);
+        assert_rejected(&mut rig, &input, Refused::OutOfRange);
     }
     let step = FromScheduler::Step {
         region: first_region().id,
         epoch: epoch(1, 1),
         step: OperatorStep::Split { key: None },
     };
-    is_refused(&mut rig, &Input::FromScheduler(step), Refused::NotForMe);
-    is_refused(
+    assert_rejected(&mut rig, &Input::FromScheduler(step), Refused::StoreInput);
+    assert_rejected(
         &mut rig,
         &Input::Durable(Cycle::new(77)),
         Refused::UnknownCycle,
     );
-    is_refused(
+    assert_rejected(
         &mut rig,
         &Input::Durable(Cycle::new(1)),
         Refused::UnknownCycle,
     );
     let rules = Input::Rules(Some("no such rules".to_owned()));
-    is_refused(&mut rig, &rules, Refused::UnknownRules);
+    assert_rejected(&mut rig, &rules, Refused::UnknownRules);
 }
 
 #[test]
 fn out_of_range_options_are_clamped() {
-    let mut rig = Rig::new(SchedulerOptions {
+    let mut rig = Harness::new(SchedulerOptions {
         max_replicas: 0,
         patrol_us: 0,
         region_operator_us: 0,
@@ -174,7 +183,7 @@ fn out_of_range_options_are_clamped() {
 }
 
 /// Generates a random input. IDs are small, so inputs often refer to the same regions and stores.
-fn any_input(rng: &mut Rng) -> Input {
+fn random_input(rng: &mut Rng) -> Input {
     let number = |rng: &mut Rng| rng.pick(&[0, 1, 2, 3, 4, 5, 6, 7]).unwrap_or(0);
     let key = |rng: &mut Rng| rng.pick(&["", "a", "c", "m", "z"]).unwrap_or("");
     let (start, end) = (key(rng), key(rng));
@@ -210,36 +219,36 @@ fn any_input(rng: &mut Rng) -> Input {
         }),
         _ => {
             let leader = rng.pick(&peers).unwrap_or(peer(1, 1));
-            let some = |rng: &mut Rng| rng.pick(&peers).map(|it| it.id);
+            let random_peer = |rng: &mut Rng| rng.pick(&peers).map(|it| it.id);
             let message = RegionHeartbeat {
                 region,
                 leader,
                 term: Term::new(number(rng)),
-                pending: some(rng)
+                pending: random_peer(rng)
                     .filter(|id| id.get() % 2 == 0)
                     .into_iter()
                     .collect(),
-                learners: some(rng)
+                learners: random_peer(rng)
                     .filter(|id| id.get() % 3 == 0)
                     .into_iter()
                     .collect(),
                 approximate_size: Some(number(rng) * 100),
             };
-            says(&message)
+            heartbeat_input(&message)
         }
     }
 }
 
 #[test]
 fn random_inputs_preserve_region_map_invariants() {
-    let mut taken = 0;
+    let mut max_regions = 0;
     for seed in 0..40 {
-        let mut rig = Rig::new(options());
+        let mut rig = Harness::new(options());
         let mut rng = Rng::new(seed);
         for round in 0..300 {
-            let message = any_input(&mut rng);
+            let message = random_input(&mut rng);
             let ids = rig.scheduler.view().next_id;
-            rig.give(vec![message]);
+            rig.deliver(vec![message]);
             assert!(rig.scheduler.view().next_id >= ids);
             let map = rig.scheduler.cluster().map();
             let regions: Vec<&RegionInfo> = map.in_key_order().collect();
@@ -251,14 +260,14 @@ fn random_inputs_preserve_region_map_invariants() {
             for known in rig.scheduler.cluster().stores().iter() {
                 assert_eq!(known.status, map.status_of(known.id));
             }
-            taken = taken.max(regions.len());
+            max_regions = max_regions.max(regions.len());
             if round % 7 == 0 {
-                rig.pass(11_000_000);
+                rig.advance_us(11_000_000);
             }
             if round % 50 == 49 {
-                rig.restart().expect("its disk is sound");
+                rig.restart().expect("restart should succeed");
             }
         }
     }
-    assert!(taken >= 3, "hardly a message was taken in");
+    assert!(max_regions >= 3, "too few heartbeats were accepted");
 }

@@ -13,7 +13,7 @@ use types::{
 use scheduler::Refused;
 
 use crate::support::{
-    Rig, SECOND, epoch, first_region, heartbeat, only_step, passive, peer, region, store,
+    Harness, SECOND_US, epoch, first_region, heartbeat, only_step, passive, peer, region, store,
 };
 
 const R1: RegionId = RegionId::new(1);
@@ -27,27 +27,27 @@ fn add_peer(on: u64) -> OperatorRequest {
 
 /// Returns a scheduler with repair and balancing disabled, and with heartbeats from region 1 and
 /// stores 1 to 5.
-fn rig(options: SchedulerOptions) -> Rig {
-    let mut rig = Rig::new(options);
-    rig.stores_report(&[1, 2, 3, 4, 5]);
+fn ready_scheduler(options: SchedulerOptions) -> Harness {
+    let mut rig = Harness::new(options);
+    rig.store_heartbeats(&[1, 2, 3, 4, 5]);
     assert_eq!(rig.region_heartbeat(&heartbeat(&first_region())), []);
     rig
 }
 
-fn last_end(rig: &Rig) -> Option<OperatorEnd> {
+fn last_outcome(rig: &Harness) -> Option<OperatorEnd> {
     rig.scheduler.operators().ended().last()?.end
 }
 
 /// Requests a new peer on store 4, and returns the peer from the resulting `AddPeer` step.
-fn order_peer(rig: &mut Rig) -> PeerMeta {
+fn request_new_peer(rig: &mut Harness) -> PeerMeta {
     match only_step(&rig.request_operator(add_peer(4))) {
         (_, OperatorStep::AddPeer { peer }) => peer,
-        other => panic!("another step: {other:?}"),
+        other => panic!("unexpected step: {other:?}"),
     }
 }
 
 /// Returns a heartbeat for region 1 with `peer` added.
-fn with(peer: PeerMeta) -> RegionHeartbeat {
+fn heartbeat_with(peer: PeerMeta) -> RegionHeartbeat {
     let mut message = heartbeat(&first_region());
     message.region.peers.push(peer);
     message.region.epoch.conf_ver += 1;
@@ -56,33 +56,33 @@ fn with(peer: PeerMeta) -> RegionHeartbeat {
 
 #[test]
 fn add_peer_finishes_when_peer_catches_up() {
-    let mut rig = rig(passive());
+    let mut rig = ready_scheduler(passive());
     let (to, step) = only_step(&rig.request_operator(add_peer(4)));
     let added = match step {
         OperatorStep::AddPeer { peer } => peer,
-        other => panic!("another step: {other:?}"),
+        other => panic!("unexpected step: {other:?}"),
     };
     assert_eq!((to, added.store), (store(1), store(4)));
     // The step is repeated until the peer exists and has caught up.
     let again = rig.region_heartbeat(&heartbeat(&first_region()));
     assert_eq!(only_step(&again), (store(1), step.clone()));
-    let mut message = with(added);
+    let mut message = heartbeat_with(added);
     message.pending = vec![added.id];
     let again = rig.region_heartbeat(&message);
     assert_eq!(only_step(&again).1, step);
     match &again[0].1 {
         FromScheduler::Step { epoch: at, .. } => assert_eq!(*at, epoch(2, 1)),
-        other => panic!("another message: {other:?}"),
+        other => panic!("unexpected message: {other:?}"),
     }
     message.pending.clear();
     assert_eq!(rig.region_heartbeat(&message), []);
-    assert_eq!(last_end(&rig), Some(OperatorEnd::Finished));
+    assert_eq!(last_outcome(&rig), Some(OperatorEnd::Finished));
     assert_eq!(rig.region_heartbeat(&message), []);
 }
 
 #[test]
 fn step_is_sent_to_current_leader() {
-    let mut rig = rig(passive());
+    let mut rig = ready_scheduler(passive());
     let (_, step) = only_step(&rig.request_operator(add_peer(4)));
     let mut message = heartbeat(&first_region());
     message.leader = peer(2, 2);
@@ -91,7 +91,7 @@ fn step_is_sent_to_current_leader() {
 
 #[test]
 fn moving_leader_transfers_leadership_first() {
-    let mut rig = rig(passive());
+    let mut rig = ready_scheduler(passive());
     let request = OperatorRequest::MovePeer {
         region: R1,
         from: store(1),
@@ -100,9 +100,9 @@ fn moving_leader_transfers_leadership_first() {
     let (_, step) = only_step(&rig.request_operator(request));
     let added = match step {
         OperatorStep::AddPeer { peer } => peer,
-        other => panic!("another step: {other:?}"),
+        other => panic!("unexpected step: {other:?}"),
     };
-    let mut message = with(added);
+    let mut message = heartbeat_with(added);
     let transfer = OperatorStep::TransferLeader { to: peer(2, 2) };
     assert_eq!(
         only_step(&rig.region_heartbeat(&message)),
@@ -117,7 +117,7 @@ fn moving_leader_transfers_leadership_first() {
     message.region.peers.remove(0);
     message.region.epoch.conf_ver += 1;
     assert_eq!(rig.region_heartbeat(&message), []);
-    assert_eq!(last_end(&rig), Some(OperatorEnd::Finished));
+    assert_eq!(last_outcome(&rig), Some(OperatorEnd::Finished));
 }
 
 #[test]
@@ -126,11 +126,11 @@ fn successor_must_be_up_to_date_and_reachable() {
         region: R1,
         store: store(1),
     };
-    let transfer_to = |rig: &mut Rig| match rig.request_operator(request.clone()).as_slice() {
+    let transfer_to = |rig: &mut Harness| match rig.request_operator(request.clone()).as_slice() {
         [] => None,
-        words => Some(only_step(words).1),
+        messages => Some(only_step(messages).1),
     };
-    let mut rig = rig(passive());
+    let mut rig = ready_scheduler(passive());
     let first = OperatorStep::TransferLeader { to: peer(2, 2) };
     assert_eq!(transfer_to(&mut rig), Some(first));
     let mut message = heartbeat(&first_region());
@@ -139,24 +139,24 @@ fn successor_must_be_up_to_date_and_reachable() {
     let second = OperatorStep::TransferLeader { to: peer(3, 3) };
     assert_eq!(transfer_to(&mut rig), Some(second));
     // Store 3 is disconnected and peer 2 is pending, so no peer can take over.
-    rig.now = rig.now.plus(19 * SECOND);
-    rig.stores_report(&[1, 2]);
-    rig.now = rig.now.plus(SECOND);
+    rig.now = rig.now.plus(19 * SECOND_US);
+    rig.store_heartbeats(&[1, 2]);
+    rig.now = rig.now.plus(SECOND_US);
     assert_eq!(transfer_to(&mut rig), None);
 }
 
 #[test]
 fn learner_is_promoted_after_catching_up() {
-    let mut rig = rig(SchedulerOptions {
+    let mut rig = ready_scheduler(SchedulerOptions {
         via_learner: true,
         ..passive()
     });
     let (_, step) = only_step(&rig.request_operator(add_peer(4)));
     let added = match step {
         OperatorStep::AddLearner { peer } => peer,
-        other => panic!("another step: {other:?}"),
+        other => panic!("unexpected step: {other:?}"),
     };
-    let mut message = with(added);
+    let mut message = heartbeat_with(added);
     message.learners = vec![added.id];
     message.pending = vec![added.id];
     let (_, again) = only_step(&rig.region_heartbeat(&message));
@@ -167,29 +167,29 @@ fn learner_is_promoted_after_catching_up() {
     message.learners.clear();
     message.region.epoch.conf_ver += 1;
     assert_eq!(rig.region_heartbeat(&message), []);
-    assert_eq!(last_end(&rig), Some(OperatorEnd::Finished));
+    assert_eq!(last_outcome(&rig), Some(OperatorEnd::Finished));
 }
 
 #[test]
 fn operator_timeout_depends_on_its_kind() {
-    let mut rig = rig(SchedulerOptions {
-        disconnected_us: 1_000 * SECOND,
+    let mut rig = ready_scheduler(SchedulerOptions {
+        disconnected_us: 1_000 * SECOND_US,
         ..passive()
     });
     let to = store(2);
     let transfer = OperatorRequest::TransferLeader { region: R1, to };
-    for (request, allowed_us) in [(transfer, 10 * SECOND), (add_peer(4), 600 * SECOND)] {
+    for (request, timeout_us) in [(transfer, 10 * SECOND_US), (add_peer(4), 600 * SECOND_US)] {
         assert_eq!(rig.request_operator(request).len(), 1);
-        assert_eq!(rig.wake_at, Some(rig.now.plus(allowed_us)));
-        assert_eq!(rig.pass(allowed_us - 1), []);
+        assert_eq!(rig.wake_at, Some(rig.now.plus(timeout_us)));
+        assert_eq!(rig.advance_us(timeout_us - 1), []);
         assert_eq!(rig.region_heartbeat(&heartbeat(&first_region())).len(), 1);
-        if allowed_us > 10 * SECOND {
-            assert_eq!(rig.pass(1), []);
+        if timeout_us > 10 * SECOND_US {
+            assert_eq!(rig.advance_us(1), []);
         } else {
             rig.now = rig.now.plus(1);
         }
         assert_eq!(rig.region_heartbeat(&heartbeat(&first_region())), []);
-        assert_eq!(last_end(&rig), Some(OperatorEnd::TimedOut));
+        assert_eq!(last_outcome(&rig), Some(OperatorEnd::TimedOut));
         assert_eq!(rig.region_heartbeat(&heartbeat(&first_region())), []);
         assert_eq!(rig.wake_at, None);
     }
@@ -197,85 +197,88 @@ fn operator_timeout_depends_on_its_kind() {
 
 #[test]
 fn add_peer_is_canceled_when_target_disconnects() {
-    let mut rig = rig(passive());
-    let added = order_peer(&mut rig);
-    let allowed_us = passive().disconnected_us;
-    assert_eq!(rig.wake_at, Some(rig.now.plus(allowed_us)));
-    rig.pass(allowed_us - 1);
-    let mut message = with(added);
+    let mut rig = ready_scheduler(passive());
+    let added = request_new_peer(&mut rig);
+    let timeout_us = passive().disconnected_us;
+    assert_eq!(rig.wake_at, Some(rig.now.plus(timeout_us)));
+    rig.advance_us(timeout_us - 1);
+    let mut message = heartbeat_with(added);
     message.pending = vec![added.id];
     assert_eq!(rig.region_heartbeat(&message).len(), 1);
     // The region already has this replica, so it must be removed.
-    let goes = OperatorStep::RemovePeer { peer: added };
-    assert_eq!(only_step(&rig.pass(1)), (store(1), goes.clone()));
-    assert_eq!(last_end(&rig), Some(OperatorEnd::OutOfReach));
-    assert_eq!(only_step(&rig.region_heartbeat(&message)).1, goes);
+    let removal = OperatorStep::RemovePeer { peer: added };
+    assert_eq!(only_step(&rig.advance_us(1)), (store(1), removal.clone()));
+    assert_eq!(last_outcome(&rig), Some(OperatorEnd::Unreachable));
+    assert_eq!(only_step(&rig.region_heartbeat(&message)).1, removal);
     let mut message = heartbeat(&first_region());
     message.region.epoch.conf_ver += 2;
     assert_eq!(rig.region_heartbeat(&message), []);
-    assert_eq!(last_end(&rig), Some(OperatorEnd::Finished));
+    assert_eq!(last_outcome(&rig), Some(OperatorEnd::Finished));
     assert_eq!(rig.wake_at, None);
 }
 
 #[test]
 fn replica_added_after_operator_ended_is_removed() {
-    let mut rig = rig(passive());
-    let added = order_peer(&mut rig);
+    let mut rig = ready_scheduler(passive());
+    let added = request_new_peer(&mut rig);
     // The leader has received the step, but has not reported its result.
-    assert_eq!(rig.pass(passive().disconnected_us), []);
-    assert_eq!(last_end(&rig), Some(OperatorEnd::OutOfReach));
+    assert_eq!(rig.advance_us(passive().disconnected_us), []);
+    assert_eq!(last_outcome(&rig), Some(OperatorEnd::Unreachable));
     assert_eq!(rig.region_heartbeat(&heartbeat(&first_region())), []);
-    let goes = OperatorStep::RemovePeer { peer: added };
-    assert_eq!(only_step(&rig.region_heartbeat(&with(added))).1, goes);
+    let removal = OperatorStep::RemovePeer { peer: added };
+    assert_eq!(
+        only_step(&rig.region_heartbeat(&heartbeat_with(added))).1,
+        removal
+    );
     // The removal is attempted only once, because a user may later want this replica.
     rig.request_operator(OperatorRequest::Cancel { region: R1 });
-    assert_eq!(rig.region_heartbeat(&with(added)), []);
+    assert_eq!(rig.region_heartbeat(&heartbeat_with(added)), []);
 }
 
 #[test]
 fn third_replica_is_kept_when_its_store_disconnects() {
-    let mut rig = rig(passive());
+    let mut rig = ready_scheduler(passive());
     let mut two = first_region();
     two.peers.pop();
     two.epoch.conf_ver += 1;
     rig.region_heartbeat(&heartbeat(&two));
-    let added = order_peer(&mut rig);
+    let added = request_new_peer(&mut rig);
     two.peers.push(added);
     two.epoch.conf_ver += 1;
     let mut message = heartbeat(&two);
     message.pending = vec![added.id];
     assert_eq!(rig.region_heartbeat(&message).len(), 1);
-    assert_eq!(rig.pass(passive().disconnected_us), []);
-    assert_eq!(last_end(&rig), Some(OperatorEnd::OutOfReach));
+    assert_eq!(rig.advance_us(passive().disconnected_us), []);
+    assert_eq!(last_outcome(&rig), Some(OperatorEnd::Unreachable));
     assert_eq!(rig.region_heartbeat(&message), []);
 }
 
 #[test]
 fn user_request_for_unreachable_store_is_rejected() {
-    let mut rig = rig(passive());
-    rig.pass(passive().disconnected_us - 1);
-    rig.stores_report(&[1, 2, 5]);
-    rig.pass(1);
+    let mut rig = ready_scheduler(passive());
+    rig.advance_us(passive().disconnected_us - 1);
+    rig.store_heartbeats(&[1, 2, 5]);
+    rig.advance_us(1);
     let moved = OperatorRequest::MovePeer {
         region: R1,
         from: store(2),
         to: store(4),
     };
-    let led = OperatorRequest::TransferLeader {
+    let transfer = OperatorRequest::TransferLeader {
         region: R1,
         to: store(3),
     };
-    for request in [add_peer(4), moved, led] {
+    for request in [add_peer(4), moved, transfer] {
         assert_eq!(rig.request_operator(request.clone()), [], "{request:?}");
     }
-    assert_eq!(rig.scheduler.refused()[&Refused::Impossible], 3);
+    assert_eq!(rig.scheduler.refused()[&Refused::InvalidRequest], 3);
     assert_eq!(rig.request_operator(add_peer(5)).len(), 1);
 }
 
 #[test]
 fn move_is_canceled_when_transferee_disconnects() {
-    let mut rig = rig(SchedulerOptions {
-        leader_operator_us: 1_000 * SECOND,
+    let mut rig = ready_scheduler(SchedulerOptions {
+        leader_operator_us: 1_000 * SECOND_US,
         ..passive()
     });
     let (from, to) = (store(1), store(4));
@@ -286,64 +289,64 @@ fn move_is_canceled_when_transferee_disconnects() {
     };
     let (_, step) = only_step(&rig.request_operator(moved));
     let OperatorStep::AddPeer { peer: added } = step else {
-        panic!("another step: {step:?}")
+        panic!("unexpected step: {step:?}")
     };
     // The new replica is ready, so the next step transfers leadership away from the old one.
-    let message = with(added);
+    let message = heartbeat_with(added);
     let (_, step) = only_step(&rig.region_heartbeat(&message));
     let OperatorStep::TransferLeader { to } = step else {
-        panic!("another step: {step:?}")
+        panic!("unexpected step: {step:?}")
     };
-    rig.pass(passive().disconnected_us - 1);
+    rig.advance_us(passive().disconnected_us - 1);
     let others = (1..=5).filter(|other| store(*other) != to.store);
-    rig.stores_report(&others.collect::<Vec<_>>());
+    rig.store_heartbeats(&others.collect::<Vec<_>>());
     assert_eq!(rig.region_heartbeat(&message).len(), 1);
     // The region has one replica too many, so the new one is removed.
-    let goes = OperatorStep::RemovePeer { peer: added };
-    assert_eq!(only_step(&rig.pass(1)).1, goes);
-    assert_eq!(last_end(&rig), Some(OperatorEnd::OutOfReach));
+    let removal = OperatorStep::RemovePeer { peer: added };
+    assert_eq!(only_step(&rig.advance_us(1)).1, removal);
+    assert_eq!(last_outcome(&rig), Some(OperatorEnd::Unreachable));
 }
 
 #[test]
 fn replica_is_removed_when_catch_up_times_out() {
-    let mut rig = rig(SchedulerOptions {
-        disconnected_us: 1_000 * SECOND,
+    let mut rig = ready_scheduler(SchedulerOptions {
+        disconnected_us: 1_000 * SECOND_US,
         ..passive()
     });
-    let added = order_peer(&mut rig);
-    let mut message = with(added);
+    let added = request_new_peer(&mut rig);
+    let mut message = heartbeat_with(added);
     message.pending = vec![added.id];
-    rig.now = rig.now.plus(600 * SECOND);
+    rig.now = rig.now.plus(600 * SECOND_US);
     // The heartbeat arrives exactly at the deadline.
-    let goes = OperatorStep::RemovePeer { peer: added };
-    assert_eq!(only_step(&rig.region_heartbeat(&message)).1, goes);
-    assert_eq!(last_end(&rig), Some(OperatorEnd::TimedOut));
+    let removal = OperatorStep::RemovePeer { peer: added };
+    assert_eq!(only_step(&rig.region_heartbeat(&message)).1, removal);
+    assert_eq!(last_outcome(&rig), Some(OperatorEnd::TimedOut));
 }
 
 #[test]
 fn operator_completed_at_deadline_succeeds() {
-    let mut rig = rig(passive());
+    let mut rig = ready_scheduler(passive());
     let to = store(2);
     rig.request_operator(OperatorRequest::TransferLeader { region: R1, to });
-    rig.now = rig.now.plus(10 * SECOND);
+    rig.now = rig.now.plus(10 * SECOND_US);
     let mut message = heartbeat(&first_region());
     message.leader = peer(2, 2);
     assert_eq!(rig.region_heartbeat(&message), []);
-    assert_eq!(last_end(&rig), Some(OperatorEnd::Finished));
+    assert_eq!(last_outcome(&rig), Some(OperatorEnd::Finished));
 }
 
 #[test]
 fn concurrent_membership_change_cancels_operator() {
-    let mut rig = rig(passive());
+    let mut rig = ready_scheduler(passive());
     rig.request_operator(add_peer(4));
-    let foreign = with(peer(77, 5));
+    let foreign = heartbeat_with(peer(77, 5));
     assert_eq!(rig.region_heartbeat(&foreign), []);
-    assert_eq!(last_end(&rig), Some(OperatorEnd::Overtaken));
+    assert_eq!(last_outcome(&rig), Some(OperatorEnd::Superseded));
 }
 
 #[test]
 fn split_does_not_cancel_operator() {
-    let mut rig = rig(passive());
+    let mut rig = ready_scheduler(passive());
     let (_, step) = only_step(&rig.request_operator(add_peer(4)));
     let mut message = heartbeat(&first_region());
     message.region.end = b"m".to_vec().into();
@@ -353,33 +356,33 @@ fn split_does_not_cancel_operator() {
 
 #[test]
 fn manual_split_finishes_when_version_increases() {
-    let mut rig = rig(passive());
+    let mut rig = ready_scheduler(passive());
     for key in [None, Some(b"m".to_vec().into())] {
         let split = OperatorRequest::Split {
             region: R1,
             key: key.clone(),
         };
-        let told = only_step(&rig.request_operator(split));
-        assert_eq!(told, (store(1), OperatorStep::Split { key }));
+        let sent = only_step(&rig.request_operator(split));
+        assert_eq!(sent, (store(1), OperatorStep::Split { key }));
     }
     let mut message = heartbeat(&first_region());
     assert_eq!(rig.region_heartbeat(&message).len(), 1);
     message.region.end = b"m".to_vec().into();
     message.region.epoch.version += 1;
     assert_eq!(rig.region_heartbeat(&message), []);
-    assert_eq!(last_end(&rig), Some(OperatorEnd::Finished));
+    assert_eq!(last_outcome(&rig), Some(OperatorEnd::Finished));
 }
 
 #[test]
 fn user_request_replaces_running_operator() {
-    let mut rig = rig(passive());
+    let mut rig = ready_scheduler(passive());
     rig.request_operator(add_peer(4));
     let (_, step) = only_step(&rig.request_operator(add_peer(5)));
     assert!(matches!(step, OperatorStep::AddPeer { peer } if peer.store == store(5)));
-    assert_eq!(last_end(&rig), Some(OperatorEnd::CalledOff));
+    assert_eq!(last_outcome(&rig), Some(OperatorEnd::Canceled));
     let running: Vec<_> = rig.scheduler.operators().running().collect();
     assert_eq!(running.len(), 1);
-    assert_eq!(running[0].reason(), OperatorReason::ByHand);
+    assert_eq!(running[0].reason(), OperatorReason::Manual);
     rig.request_operator(OperatorRequest::Cancel { region: R1 });
     assert_eq!(rig.scheduler.operators().running().count(), 0);
     assert_eq!(rig.region_heartbeat(&heartbeat(&first_region())), []);
@@ -387,35 +390,38 @@ fn user_request_replaces_running_operator() {
 
 #[test]
 fn late_step_of_replaced_operator_is_tolerated() {
-    let mut rig = rig(passive());
+    let mut rig = ready_scheduler(passive());
     let (_, first) = only_step(&rig.request_operator(add_peer(4)));
     let (_, second) = only_step(&rig.request_operator(add_peer(5)));
     let OperatorStep::AddPeer { peer } = first else {
         panic!("{first:?}");
     };
-    assert_eq!(only_step(&rig.region_heartbeat(&with(peer))).1, second);
+    assert_eq!(
+        only_step(&rig.region_heartbeat(&heartbeat_with(peer))).1,
+        second
+    );
 }
 
 /// Returns the heartbeats of both halves of region 1 after a split at `m`. Each half has a replica
 /// on every store in `peers`.
-fn cut(peers: &[PeerMeta], conf_ver: u64) -> (RegionHeartbeat, RegionHeartbeat) {
-    let of = |id: u64, range, first: u64| {
-        let named = |(nth, it): (u64, &PeerMeta)| PeerMeta {
+fn split_heartbeats(peers: &[PeerMeta], conf_ver: u64) -> (RegionHeartbeat, RegionHeartbeat) {
+    let build = |id: u64, range, first: u64| {
+        let renumber = |(nth, it): (u64, &PeerMeta)| PeerMeta {
             id: PeerId::new(first + nth),
             ..*it
         };
-        let peers: Vec<PeerMeta> = (0..).zip(peers).map(named).collect();
+        let peers: Vec<PeerMeta> = (0..).zip(peers).map(renumber).collect();
         region(id, range, epoch(conf_ver, 2), &peers)
     };
-    let mut parent = of(1, ("", "m"), 0);
+    let mut parent = build(1, ("", "m"), 0);
     parent.peers = peers.to_vec();
-    (heartbeat(&parent), heartbeat(&of(100, ("m", ""), 200)))
+    (heartbeat(&parent), heartbeat(&build(100, ("m", ""), 200)))
 }
 
 #[test]
 fn region_split_during_move_inherits_the_move() {
     for parent_first in [true, false] {
-        let mut rig = rig(passive());
+        let mut rig = ready_scheduler(passive());
         let moves = OperatorRequest::MovePeer {
             region: R1,
             from: store(3),
@@ -430,21 +436,21 @@ fn region_split_during_move_inherits_the_move() {
         let mut whole = first_region();
         (whole.peers, whole.epoch.conf_ver) = (peers.clone(), 2);
         rig.region_heartbeat(&heartbeat(&whole));
-        let ids = rig.asks_split(&whole, "m");
+        let ids = rig.request_split(&whole, "m");
         let Some(FromScheduler::SplitIds { new_region, .. }) = ids else {
             panic!("{ids:?}");
         };
-        let (parent, mut child) = cut(&peers, 2);
+        let (parent, mut child) = split_heartbeats(&peers, 2);
         child.region.id = new_region;
-        let mut words = Vec::new();
+        let mut messages = Vec::new();
         if parent_first {
-            words.extend(rig.region_heartbeat(&parent));
-            words.extend(rig.region_heartbeat(&child));
+            messages.extend(rig.region_heartbeat(&parent));
+            messages.extend(rig.region_heartbeat(&child));
         } else {
-            words.extend(rig.region_heartbeat(&child));
-            words.extend(rig.region_heartbeat(&parent));
+            messages.extend(rig.region_heartbeat(&child));
+            messages.extend(rig.region_heartbeat(&parent));
         }
-        let removed = words.iter().filter_map(|(_, message)| match message {
+        let removed = messages.iter().filter_map(|(_, message)| match message {
             FromScheduler::Step {
                 region,
                 step: OperatorStep::RemovePeer { peer },
@@ -454,22 +460,25 @@ fn region_split_during_move_inherits_the_move() {
         });
         let removed: std::collections::BTreeSet<_> = removed.collect();
         let expected = [(R1, store(3)), (new_region, store(3))];
-        assert_eq!(removed, expected.into(), "{words:?}");
+        assert_eq!(removed, expected.into(), "{messages:?}");
     }
 }
 
 #[test]
 fn extra_replica_is_removed_after_cancel() {
-    let mut rig = rig(passive());
-    let added = order_peer(&mut rig);
+    let mut rig = ready_scheduler(passive());
+    let added = request_new_peer(&mut rig);
     rig.request_operator(OperatorRequest::Cancel { region: R1 });
-    let goes = OperatorStep::RemovePeer { peer: added };
-    assert_eq!(only_step(&rig.region_heartbeat(&with(added))).1, goes);
+    let removal = OperatorStep::RemovePeer { peer: added };
+    assert_eq!(
+        only_step(&rig.region_heartbeat(&heartbeat_with(added))).1,
+        removal
+    );
 }
 
 #[test]
 fn split_step_uses_short_timeout() {
-    let mut rig = rig(passive());
+    let mut rig = ready_scheduler(passive());
     let split = OperatorRequest::Split {
         region: R1,
         key: None,
@@ -482,16 +491,16 @@ fn split_step_uses_short_timeout() {
 
 #[test]
 fn operator_ends_when_region_disappears() {
-    let mut rig = rig(passive());
+    let mut rig = ready_scheduler(passive());
     rig.request_operator(add_peer(4));
     let other = region(9, ("", ""), epoch(2, 2), &[peer(11, 2)]);
     rig.region_heartbeat(&heartbeat(&other));
-    assert_eq!(last_end(&rig), Some(OperatorEnd::RegionGone));
+    assert_eq!(last_outcome(&rig), Some(OperatorEnd::RegionGone));
 }
 
 #[test]
 fn invalid_requests_are_rejected() {
-    let mut rig = rig(passive());
+    let mut rig = ready_scheduler(passive());
     let (r1, r9) = (R1, RegionId::new(9));
     let remove = |on| OperatorRequest::RemovePeer {
         region: r1,
@@ -534,13 +543,13 @@ fn invalid_requests_are_rejected() {
         }),
         []
     );
-    assert_eq!(rig.scheduler.refused()[&Refused::Impossible], count + 1);
+    assert_eq!(rig.scheduler.refused()[&Refused::InvalidRequest], count + 1);
     assert_eq!(rig.scheduler.operators().running().count(), 0);
 }
 
 #[test]
 fn last_voter_is_never_removed() {
-    let mut rig = rig(passive());
+    let mut rig = ready_scheduler(passive());
     let mut message = heartbeat(&first_region());
     message.region.epoch.conf_ver = 3;
     message.region.peers.truncate(2);
@@ -564,8 +573,8 @@ fn last_voter_is_never_removed() {
 
 #[test]
 fn restart_drops_running_operators() {
-    let mut rig = rig(passive());
+    let mut rig = ready_scheduler(passive());
     rig.request_operator(add_peer(4));
-    rig.restart().expect("its disk is sound");
+    rig.restart().expect("restart should succeed");
     assert_eq!(rig.region_heartbeat(&heartbeat(&first_region())), []);
 }

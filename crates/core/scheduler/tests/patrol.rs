@@ -17,8 +17,8 @@ use types::{
 };
 
 use crate::support::{
-    Rig, SECOND, config, epoch, first_region, heartbeat, only_step, passive, peer, region, says,
-    store,
+    Harness, SECOND_US, config, epoch, first_region, heartbeat, heartbeat_input, only_step,
+    passive, peer, region, store,
 };
 
 fn only_repair() -> SchedulerOptions {
@@ -30,8 +30,8 @@ fn only_repair() -> SchedulerOptions {
 
 /// Simulated regions whose leaders execute each step immediately.
 pub(crate) struct MockLeaders {
-    pub(crate) rig: Rig,
-    pub(crate) words: BTreeMap<RegionId, RegionHeartbeat>,
+    pub(crate) rig: Harness,
+    pub(crate) heartbeats: BTreeMap<RegionId, RegionHeartbeat>,
     /// The number of steps that the leaders have executed.
     pub(crate) steps: u64,
     /// Stores that send no heartbeats.
@@ -39,13 +39,13 @@ pub(crate) struct MockLeaders {
 }
 
 impl MockLeaders {
-    pub(crate) fn new(rig: Rig, words: Vec<RegionHeartbeat>) -> Self {
-        let words = words
+    pub(crate) fn new(rig: Harness, heartbeats: Vec<RegionHeartbeat>) -> Self {
+        let heartbeats = heartbeats
             .into_iter()
             .map(|message| (message.region.id, message));
         Self {
             rig,
-            words: words.collect(),
+            heartbeats: heartbeats.collect(),
             steps: 0,
             silent: Vec::new(),
         }
@@ -53,22 +53,22 @@ impl MockLeaders {
 
     /// Simulates one second: stores and leaders send heartbeats, and leaders execute their steps.
     pub(crate) fn run_second(&mut self, stores: &[u64]) {
-        self.rig.now = self.rig.now.plus(SECOND);
+        self.rig.now = self.rig.now.plus(SECOND_US);
         let silent = &self.silent;
-        let speaks = |id: &StoreId| !silent.contains(id);
+        let is_reporting = |id: &StoreId| !silent.contains(id);
         let stores: Vec<u64> = stores
             .iter()
             .copied()
-            .filter(|id| speaks(&store(*id)))
+            .filter(|id| is_reporting(&store(*id)))
             .collect();
-        let mut told = self.rig.stores_report(&stores);
-        let words = self
-            .words
+        let mut sent = self.rig.store_heartbeats(&stores);
+        let heartbeats = self
+            .heartbeats
             .values()
-            .filter(|message| speaks(&message.leader.store));
-        let inputs: Vec<Input> = words.map(says).collect();
-        told.extend(self.rig.give(inputs).from_scheduler);
-        for (to, message) in told {
+            .filter(|message| is_reporting(&message.leader.store));
+        let inputs: Vec<Input> = heartbeats.map(heartbeat_input).collect();
+        sent.extend(self.rig.deliver(inputs).from_scheduler);
+        for (to, message) in sent {
             self.handle_scheduler_message(to, &message);
         }
     }
@@ -82,7 +82,7 @@ impl MockLeaders {
         else {
             return;
         };
-        let Some(known) = self.words.get_mut(region) else {
+        let Some(known) = self.heartbeats.get_mut(region) else {
             return;
         };
         if known.leader.store != to || known.region.epoch != *epoch {
@@ -95,7 +95,7 @@ impl MockLeaders {
                 known.region.epoch.conf_ver += 1;
             }
             OperatorStep::RemovePeer { peer } => {
-                assert_ne!(known.leader, *peer, "a leader is told to remove itself");
+                assert_ne!(known.leader, *peer, "leader must not remove itself");
                 known.region.peers.retain(|it| it != peer);
                 known.region.epoch.conf_ver += 1;
             }
@@ -109,8 +109,8 @@ impl MockLeaders {
     }
 
     /// The stores that have a replica of a region, sorted.
-    pub(crate) fn stores_of(&self, region: u64) -> Vec<u64> {
-        let message = &self.words[&RegionId::new(region)];
+    pub(crate) fn replica_stores(&self, region: u64) -> Vec<u64> {
+        let message = &self.heartbeats[&RegionId::new(region)];
         let mut stores: Vec<u64> = message
             .region
             .peers
@@ -129,8 +129,8 @@ impl MockLeaders {
 }
 
 /// Regions with replicas on stores 1 to 3. Store 1 leads all of them, and each has 100 bytes.
-pub(crate) fn on_three_stores(count: u64) -> Vec<RegionHeartbeat> {
-    let of = |at: u64| {
+pub(crate) fn regions_on_three_stores(count: u64) -> Vec<RegionHeartbeat> {
+    let build = |at: u64| {
         let key = |at: u64| {
             if at == 0 || at == count {
                 String::new()
@@ -153,11 +153,11 @@ pub(crate) fn on_three_stores(count: u64) -> Vec<RegionHeartbeat> {
             ))
         }
     };
-    (0..count).map(of).collect()
+    (0..count).map(build).collect()
 }
 
 fn one_region(options: SchedulerOptions) -> MockLeaders {
-    MockLeaders::new(Rig::new(options), vec![heartbeat(&first_region())])
+    MockLeaders::new(Harness::new(options), vec![heartbeat(&first_region())])
 }
 
 #[test]
@@ -168,11 +168,14 @@ fn replica_is_replaced_only_after_store_is_down() {
     for _ in 0..1_799 {
         cluster.run_second(&[1, 2, 3, 4]);
     }
-    assert_eq!((cluster.stores_of(1), cluster.steps), (vec![1, 2, 3], 0));
+    assert_eq!(
+        (cluster.replica_stores(1), cluster.steps),
+        (vec![1, 2, 3], 0)
+    );
     for _ in 0..5 {
         cluster.run_second(&[1, 2, 3, 4]);
     }
-    assert_eq!(cluster.stores_of(1), [1, 2, 4]);
+    assert_eq!(cluster.replica_stores(1), [1, 2, 4]);
     assert_eq!(cluster.reasons(), [OperatorReason::ReplaceDown]);
     assert_eq!(cluster.steps, 2);
 }
@@ -181,7 +184,7 @@ fn replica_is_replaced_only_after_store_is_down() {
 fn scheduler_partition_does_not_mark_stores_down() {
     let mut cluster = one_region(only_repair());
     cluster.run_second(&[1, 2, 3, 4]);
-    cluster.rig.pass(3_600 * SECOND);
+    cluster.rig.advance_us(3_600 * SECOND_US);
     // After the partition, only the leader's store and the empty store have sent a heartbeat.
     cluster.run_second(&[1, 4]);
     assert_eq!(cluster.steps, 0);
@@ -195,7 +198,7 @@ fn scheduler_partition_does_not_mark_stores_down() {
     for _ in 0..5 {
         cluster.run_second(&[1, 4]);
     }
-    assert_eq!(cluster.stores_of(1), [1, 3, 4]);
+    assert_eq!(cluster.replica_stores(1), [1, 3, 4]);
 }
 
 #[test]
@@ -208,7 +211,7 @@ fn offline_store_transfers_leader_before_removal() {
     for _ in 0..5 {
         cluster.run_second(&[1, 2, 3, 4]);
     }
-    assert_eq!(cluster.stores_of(1), [2, 3, 4]);
+    assert_eq!(cluster.replica_stores(1), [2, 3, 4]);
     assert_eq!(cluster.reasons(), [OperatorReason::ReplaceOffline]);
     assert_eq!(cluster.steps, 3);
     let emptied = &cluster.rig.scheduler.view().stores[0];
@@ -220,8 +223,8 @@ fn offline_store_transfers_leader_before_removal() {
 
 #[test]
 fn missing_replicas_go_to_emptiest_stores() {
-    let mut rig = Rig::new(only_repair());
-    rig.stores_report(&[1, 2, 3]);
+    let mut rig = Harness::new(only_repair());
+    rig.store_heartbeats(&[1, 2, 3]);
     let full = RegionHeartbeat {
         approximate_size: Some(1_000),
         ..heartbeat(&region(
@@ -236,8 +239,8 @@ fn missing_replicas_go_to_emptiest_stores() {
     for _ in 0..6 {
         cluster.run_second(&[1, 2, 3, 4, 5]);
     }
-    assert_eq!(cluster.stores_of(1), [1, 4, 5]);
-    assert_eq!(cluster.stores_of(2), [1, 2, 3]);
+    assert_eq!(cluster.replica_stores(1), [1, 4, 5]);
+    assert_eq!(cluster.replica_stores(2), [1, 2, 3]);
     assert_eq!(cluster.reasons(), [OperatorReason::AddMissing; 2]);
 }
 
@@ -247,29 +250,29 @@ fn extra_follower_is_removed_from_fullest_store() {
     let crowded = heartbeat(&region(1, ("", "m"), epoch(4, 2), &four));
     let other = [peer(21, 1), peer(22, 2), peer(23, 4)];
     let other = heartbeat(&region(2, ("m", ""), epoch(4, 2), &other));
-    let mut cluster = MockLeaders::new(Rig::new(only_repair()), vec![crowded, other]);
+    let mut cluster = MockLeaders::new(Harness::new(only_repair()), vec![crowded, other]);
     for _ in 0..5 {
         cluster.run_second(&[1, 2, 3, 4]);
     }
     // Stores 1, 2 and 4 are the same size. Store 1 has the leader, so the tie between the other two
     // goes to the higher ID.
-    assert_eq!(cluster.stores_of(1), [1, 2, 3]);
+    assert_eq!(cluster.replica_stores(1), [1, 2, 3]);
     assert_eq!(cluster.reasons(), [OperatorReason::RemoveExtra]);
 }
 
 /// Gives region 1 four replicas, and returns the step that removes one of them.
-fn removal_of(change: impl Fn(&mut MockLeaders)) -> (OperatorStep, OperatorReason) {
+fn planned_removal(change: impl Fn(&mut MockLeaders)) -> (OperatorStep, OperatorReason) {
     let four = [peer(1, 1), peer(2, 2), peer(3, 3), peer(4, 4)];
     let crowded = heartbeat(&region(1, ("", "m"), epoch(4, 2), &four));
     let other = [peer(21, 1), peer(22, 2), peer(23, 4)];
     let other = heartbeat(&region(2, ("m", ""), epoch(4, 2), &other));
-    let mut cluster = MockLeaders::new(Rig::new(passive()), vec![crowded, other]);
+    let mut cluster = MockLeaders::new(Harness::new(passive()), vec![crowded, other]);
     change(&mut cluster);
     cluster.run_second(&[1, 2, 3, 4, 5]);
     let switch = Input::SchedulerOptions(only_repair());
-    cluster.rig.give(vec![switch]);
+    cluster.rig.deliver(vec![switch]);
     let running = cluster.rig.scheduler.operators().get(RegionId::new(1));
-    let operator = running.expect("it runs");
+    let operator = running.expect("an operator should be running");
     assert_eq!(operator.steps().len(), 1);
     (operator.steps()[0].clone(), operator.reason())
 }
@@ -279,13 +282,13 @@ fn removal_prefers_unreachable_then_pending_replica() {
     let remove = |id, on| OperatorStep::RemovePeer { peer: peer(id, on) };
     let extra = OperatorReason::RemoveExtra;
     let led_by_4 = |cluster: &mut MockLeaders| {
-        for message in cluster.words.values_mut() {
-            message.leader = *message.region.peers.last().expect("it has peers");
+        for message in cluster.heartbeats.values_mut() {
+            message.leader = *message.region.peers.last().expect("region has no peers");
         }
     };
-    assert_eq!(removal_of(led_by_4), (remove(2, 2), extra));
+    assert_eq!(planned_removal(led_by_4), (remove(2, 2), extra));
     let pending = |cluster: &mut MockLeaders| {
-        for message in cluster.words.values_mut() {
+        for message in cluster.heartbeats.values_mut() {
             message.pending = message
                 .region
                 .peer(peer(3, 3).id)
@@ -294,7 +297,7 @@ fn removal_prefers_unreachable_then_pending_replica() {
                 .collect();
         }
     };
-    assert_eq!(removal_of(pending), (remove(3, 3), extra));
+    assert_eq!(planned_removal(pending), (remove(3, 3), extra));
     let silent_for = |seconds: u64| {
         move |cluster: &mut MockLeaders| {
             pending(cluster);
@@ -304,11 +307,11 @@ fn removal_prefers_unreachable_then_pending_replica() {
             }
         }
     };
-    assert_eq!(removal_of(silent_for(21)), (remove(2, 2), extra));
+    assert_eq!(planned_removal(silent_for(21)), (remove(2, 2), extra));
     // A replica on a down store is also removed. It is not replaced, because enough replicas
     // remain.
     let down = OperatorReason::ReplaceDown;
-    assert_eq!(removal_of(silent_for(1_801)), (remove(2, 2), down));
+    assert_eq!(planned_removal(silent_for(1_801)), (remove(2, 2), down));
 }
 
 #[test]
@@ -316,24 +319,27 @@ fn extra_learner_is_not_promoted() {
     let mut message = heartbeat(&first_region());
     message.region.peers.push(peer(4, 4));
     message.learners = vec![peer(4, 4).id];
-    let mut cluster = MockLeaders::new(Rig::new(only_repair()), vec![message]);
+    let mut cluster = MockLeaders::new(Harness::new(only_repair()), vec![message]);
     for _ in 0..3 {
         cluster.run_second(&[1, 2, 3, 4]);
     }
-    assert_eq!((cluster.steps, cluster.stores_of(1)), (0, vec![1, 2, 3, 4]));
+    assert_eq!(
+        (cluster.steps, cluster.replica_stores(1)),
+        (0, vec![1, 2, 3, 4])
+    );
 }
 
 #[test]
 fn leftover_learner_is_promoted() {
     let mut message = heartbeat(&first_region());
     message.learners = vec![first_region().peers[2].id];
-    let mut cluster = MockLeaders::new(Rig::new(only_repair()), vec![message]);
+    let mut cluster = MockLeaders::new(Harness::new(only_repair()), vec![message]);
     for _ in 0..3 {
         cluster.run_second(&[1, 2, 3, 4]);
     }
     assert!(
         cluster
-            .words
+            .heartbeats
             .values()
             .all(|message| message.learners.is_empty())
     );
@@ -342,9 +348,9 @@ fn leftover_learner_is_promoted() {
 
 #[test]
 fn only_enabled_patrol_tasks_run() {
-    let mut words = on_three_stores(40);
-    words[0].region.peers.truncate(1);
-    let mut cluster = MockLeaders::new(Rig::new(passive()), words);
+    let mut heartbeats = regions_on_three_stores(40);
+    heartbeats[0].region.peers.truncate(1);
+    let mut cluster = MockLeaders::new(Harness::new(passive()), heartbeats);
     for _ in 0..60 {
         cluster.run_second(&[1, 2, 3, 4]);
     }
@@ -366,7 +372,7 @@ fn only_enabled_patrol_tasks_run() {
             OperatorReason::BalanceRegion,
         ),
     ] {
-        cluster.rig.give(vec![Input::SchedulerOptions(on)]);
+        cluster.rig.deliver(vec![Input::SchedulerOptions(on)]);
         cluster.run_second(&[1, 2, 3, 4]);
         let running = cluster.rig.scheduler.operators().running();
         let reasons: Vec<OperatorReason> = running.map(Operator::reason).collect();
@@ -375,7 +381,9 @@ fn only_enabled_patrol_tasks_run() {
             reasons.iter().all(|it| *it == reason),
             "{reason:?}: {reasons:?}"
         );
-        cluster.rig.give(vec![Input::SchedulerOptions(passive())]);
+        cluster
+            .rig
+            .deliver(vec![Input::SchedulerOptions(passive())]);
         for id in 1..=40 {
             let region = RegionId::new(id);
             cluster
@@ -385,10 +393,10 @@ fn only_enabled_patrol_tasks_run() {
     }
 }
 
-fn leaders(cluster: &MockLeaders) -> [u64; 3] {
+fn leader_counts(cluster: &MockLeaders) -> [u64; 3] {
     let count = |id| {
         let led = cluster
-            .words
+            .heartbeats
             .values()
             .filter(|message| message.leader.store == store(id));
         led.count() as u64
@@ -402,30 +410,35 @@ fn leader_balancing_stops_within_margin() {
         balance_leader: true,
         ..passive()
     };
-    let mut cluster =
-        MockLeaders::new(Rig::new(balance_leader), on_three_stores(LEADER_MARGIN - 1));
+    let mut cluster = MockLeaders::new(
+        Harness::new(balance_leader),
+        regions_on_three_stores(LEADER_MARGIN - 1),
+    );
     for _ in 0..60 {
         cluster.run_second(&[1, 2, 3]);
     }
-    assert_eq!((leaders(&cluster), cluster.steps), ([9, 0, 0], 0));
-    let mut cluster = MockLeaders::new(Rig::new(balance_leader), on_three_stores(LEADER_MARGIN));
+    assert_eq!((leader_counts(&cluster), cluster.steps), ([9, 0, 0], 0));
+    let mut cluster = MockLeaders::new(
+        Harness::new(balance_leader),
+        regions_on_three_stores(LEADER_MARGIN),
+    );
     for _ in 0..60 {
         cluster.run_second(&[1, 2, 3]);
     }
     assert!(cluster.steps > 0);
-    let mut cluster = MockLeaders::new(Rig::new(balance_leader), on_three_stores(40));
+    let mut cluster = MockLeaders::new(Harness::new(balance_leader), regions_on_three_stores(40));
     for _ in 0..100 {
         cluster.run_second(&[1, 2, 3]);
     }
-    let counts = leaders(&cluster);
+    let counts = leader_counts(&cluster);
     let (most, fewest) = (counts.iter().max(), counts.iter().min());
-    let difference = most.expect("three") - fewest.expect("three");
+    let difference = most.expect("no stores") - fewest.expect("no stores");
     assert!(difference < LEADER_MARGIN, "{counts:?}");
     let steps = cluster.steps;
     for _ in 0..100 {
         cluster.run_second(&[1, 2, 3]);
     }
-    assert_eq!(cluster.steps, steps, "leaders go on moving");
+    assert_eq!(cluster.steps, steps, "leader balancing did not converge");
 }
 
 #[test]
@@ -434,31 +447,31 @@ fn leaders_move_from_busiest_to_reachable_store() {
         balance_leader: true,
         ..passive()
     };
-    let mut words = on_three_stores(45);
-    for message in &mut words[30..] {
+    let mut heartbeats = regions_on_three_stores(45);
+    for message in &mut heartbeats[30..] {
         message.leader = message.region.peers[1];
     }
     let first = |cluster: &mut MockLeaders| {
-        cluster.rig.stores_report(&[1, 2, 3]);
-        let inputs: Vec<Input> = cluster.words.values().map(says).collect();
-        let told = cluster.rig.give(inputs).from_scheduler;
-        only_step(&told)
+        cluster.rig.store_heartbeats(&[1, 2, 3]);
+        let inputs: Vec<Input> = cluster.heartbeats.values().map(heartbeat_input).collect();
+        let sent = cluster.rig.deliver(inputs).from_scheduler;
+        only_step(&sent)
     };
-    let mut cluster = MockLeaders::new(Rig::new(balance_leader), words.clone());
+    let mut cluster = MockLeaders::new(Harness::new(balance_leader), heartbeats.clone());
     let (from, step) = first(&mut cluster);
     let to = |step: OperatorStep| match step {
         OperatorStep::TransferLeader { to } => to.store,
-        other => panic!("another step: {other:?}"),
+        other => panic!("unexpected step: {other:?}"),
     };
     assert_eq!((from, to(step)), (store(1), store(3)));
-    let mut cluster = MockLeaders::new(Rig::new(passive()), words);
+    let mut cluster = MockLeaders::new(Harness::new(passive()), heartbeats);
     cluster.silent = vec![store(3)];
     for _ in 0..21 {
         cluster.run_second(&[1, 2]);
     }
     cluster
         .rig
-        .give(vec![Input::SchedulerOptions(balance_leader)]);
+        .deliver(vec![Input::SchedulerOptions(balance_leader)]);
     let running: Vec<&Operator> = cluster.rig.scheduler.operators().running().collect();
     let targets: Vec<StoreId> = running.iter().map(|it| to(it.steps()[0].clone())).collect();
     assert_eq!(targets, [store(2)]);
@@ -470,13 +483,18 @@ fn balancer_accounts_for_running_moves() {
         balance_region: true,
         ..passive()
     };
-    let mut rig = Rig::new(balance_region);
-    rig.give(on_three_stores(20).iter().map(says).collect());
-    rig.stores_report(&[1, 2, 3, 4]);
+    let mut rig = Harness::new(balance_region);
+    rig.deliver(
+        regions_on_three_stores(20)
+            .iter()
+            .map(heartbeat_input)
+            .collect(),
+    );
+    rig.store_heartbeats(&[1, 2, 3, 4]);
     // The leaders never execute any steps.
     for _ in 0..300 {
-        rig.pass(100_000);
-        rig.stores_report(&[1, 2, 3, 4]);
+        rig.advance_us(100_000);
+        rig.store_heartbeats(&[1, 2, 3, 4]);
     }
     let mut lost = BTreeMap::new();
     for operator in rig.scheduler.operators().running() {
@@ -494,7 +512,7 @@ fn balancer_accounts_for_running_moves() {
 
 #[test]
 fn balancer_ignores_down_store() {
-    let mut cluster = MockLeaders::new(Rig::new(passive()), on_three_stores(20));
+    let mut cluster = MockLeaders::new(Harness::new(passive()), regions_on_three_stores(20));
     cluster.silent = vec![store(3)];
     for _ in 0..1_801 {
         cluster.run_second(&[1, 2, 4]);
@@ -505,7 +523,7 @@ fn balancer_ignores_down_store() {
     };
     cluster
         .rig
-        .give(vec![Input::SchedulerOptions(balance_region)]);
+        .deliver(vec![Input::SchedulerOptions(balance_region)]);
     for _ in 0..50 {
         cluster.run_second(&[1, 2, 4]);
     }
@@ -516,8 +534,8 @@ fn balancer_ignores_down_store() {
 
 fn sizes(cluster: &MockLeaders, stores: u64) -> Vec<u64> {
     let size = |id| {
-        let words = cluster.words.values();
-        let here = words.filter(|message| message.region.peer_on(store(id)).is_some());
+        let heartbeats = cluster.heartbeats.values();
+        let here = heartbeats.filter(|message| message.region.peer_on(store(id)).is_some());
         here.map(|message| message.approximate_size.unwrap_or(0))
             .sum()
     };
@@ -530,17 +548,17 @@ fn region_balancing_converges() {
         balance_region: true,
         ..passive()
     };
-    let mut cluster = MockLeaders::new(Rig::new(balance_region), on_three_stores(20));
+    let mut cluster = MockLeaders::new(Harness::new(balance_region), regions_on_three_stores(20));
     for _ in 0..200 {
         cluster.run_second(&[1, 2, 3, 4, 5]);
     }
     let even = sizes(&cluster, 5);
     let (most, least) = (even.iter().max(), even.iter().min());
-    let difference = most.expect("five") - least.expect("five");
+    let difference = most.expect("no stores") - least.expect("no stores");
     assert!(difference <= 200, "{even:?}");
     // 24 of 60 replicas must move. Running moves are taken into account, so none moves twice.
     let moved = cluster
-        .words
+        .heartbeats
         .values()
         .map(|message| message.region.epoch.conf_ver - 1)
         .sum::<u64>()
@@ -550,12 +568,12 @@ fn region_balancing_converges() {
     for _ in 0..200 {
         cluster.run_second(&[1, 2, 3, 4, 5]);
     }
-    assert_eq!(cluster.steps, steps, "regions go on moving");
+    assert_eq!(cluster.steps, steps, "region balancing did not converge");
     assert!(
         cluster
-            .words
+            .heartbeats
             .keys()
-            .all(|id| cluster.stores_of(id.get()).len() == 3)
+            .all(|id| cluster.replica_stores(id.get()).len() == 3)
     );
 }
 
@@ -566,18 +584,20 @@ fn unreachable_store_receives_no_replicas() {
         balance_leader: true,
         ..only_repair()
     };
-    let mut cluster = MockLeaders::new(Rig::new(options), on_three_stores(20));
-    cluster.rig.stores_report(&[4]);
+    let mut cluster = MockLeaders::new(Harness::new(options), regions_on_three_stores(20));
+    cluster.rig.store_heartbeats(&[4]);
     cluster.silent = vec![store(4)];
     let held_back = SchedulerOptions {
         balance_region: false,
         ..options
     };
-    cluster.rig.give(vec![Input::SchedulerOptions(held_back)]);
+    cluster
+        .rig
+        .deliver(vec![Input::SchedulerOptions(held_back)]);
     for _ in 0..21 {
         cluster.run_second(&[1, 2, 3, 4]);
     }
-    cluster.rig.give(vec![Input::SchedulerOptions(options)]);
+    cluster.rig.deliver(vec![Input::SchedulerOptions(options)]);
     for _ in 0..100 {
         cluster.run_second(&[1, 2, 3, 4]);
     }
@@ -592,79 +612,82 @@ fn unreachable_store_receives_no_replicas() {
 #[test]
 fn scheduling_waits_for_heartbeats_or_timeout() {
     // Each region has one replica too few.
-    let words = on_three_stores(10);
-    let mut rig = Rig::new(SchedulerOptions {
+    let heartbeats = regions_on_three_stores(10);
+    let mut rig = Harness::new(SchedulerOptions {
         max_replicas: 4,
         ..only_repair()
     });
-    rig.give(words.iter().map(says).collect());
-    for heard in [7_usize, 8] {
-        rig.restart().expect("its disk is sound");
-        rig.stores_report(&[1, 2, 3, 4]);
-        rig.give(words[..heard].iter().map(says).collect());
+    rig.deliver(heartbeats.iter().map(heartbeat_input).collect());
+    for reported in [7_usize, 8] {
+        rig.restart().expect("restart should succeed");
+        rig.store_heartbeats(&[1, 2, 3, 4]);
+        rig.deliver(heartbeats[..reported].iter().map(heartbeat_input).collect());
         let view = rig.scheduler.view();
-        let (is_prepared, acts) = if heard == 8 { (true, 8) } else { (false, 0) };
+        let (is_prepared, operator_count) = if reported == 8 { (true, 8) } else { (false, 0) };
         assert_eq!(
             (view.is_prepared, view.operators.len()),
-            (is_prepared, acts)
+            (is_prepared, operator_count)
         );
         assert_eq!(view.regions.len(), 10);
     }
-    rig.restart().expect("its disk is sound");
-    let until = rig.wake_at.expect("it waits for the reports");
-    assert_eq!(until, rig.now.plus(300 * SECOND));
-    rig.pass(300 * SECOND - 1);
+    rig.restart().expect("restart should succeed");
+    let until = rig.wake_at.expect("prepare timeout should be scheduled");
+    assert_eq!(until, rig.now.plus(300 * SECOND_US));
+    rig.advance_us(300 * SECOND_US - 1);
     assert!(!rig.scheduler.view().is_prepared);
-    rig.pass(1);
+    rig.advance_us(1);
     assert!(rig.scheduler.view().is_prepared);
 }
 
 #[test]
 fn repair_skips_region_without_heartbeat() {
-    let mut lone = on_three_stores(10);
+    let mut lone = regions_on_three_stores(10);
     lone[9].region.peers.truncate(1);
-    let mut rig = Rig::new(only_repair());
-    rig.give(lone.iter().map(says).collect());
-    rig.restart().expect("its disk is sound");
-    rig.stores_report(&[1, 2, 3]);
-    rig.give(lone[..9].iter().map(says).collect());
+    let mut rig = Harness::new(only_repair());
+    rig.deliver(lone.iter().map(heartbeat_input).collect());
+    rig.restart().expect("restart should succeed");
+    rig.store_heartbeats(&[1, 2, 3]);
+    rig.deliver(lone[..9].iter().map(heartbeat_input).collect());
     assert!(rig.scheduler.view().is_prepared);
-    assert_eq!(rig.pass(SECOND), []);
-    let told = rig.region_heartbeat(&lone[9]);
-    let told = if told.is_empty() {
-        rig.pass(SECOND)
+    assert_eq!(rig.advance_us(SECOND_US), []);
+    let sent = rig.region_heartbeat(&lone[9]);
+    let sent = if sent.is_empty() {
+        rig.advance_us(SECOND_US)
     } else {
-        told
+        sent
     };
-    assert!(matches!(only_step(&told).1, OperatorStep::AddPeer { .. }));
+    assert!(matches!(only_step(&sent).1, OperatorStep::AddPeer { .. }));
 }
 
 #[test]
 fn repair_scans_all_regions_in_batches() {
     // There are more regions than one patrol checks, and the last one lacks a replica.
-    let mut words = on_three_stores(300);
-    words[299].region.peers.truncate(2);
-    let mut rig = Rig::new(passive());
-    rig.stores_report(&[1, 2, 3]);
-    rig.give(words.iter().map(says).collect());
-    rig.give(vec![Input::SchedulerOptions(only_repair())]);
-    let mut told = Vec::new();
+    let mut heartbeats = regions_on_three_stores(300);
+    heartbeats[299].region.peers.truncate(2);
+    let mut rig = Harness::new(passive());
+    rig.store_heartbeats(&[1, 2, 3]);
+    rig.deliver(heartbeats.iter().map(heartbeat_input).collect());
+    rig.deliver(vec![Input::SchedulerOptions(only_repair())]);
+    let mut sent = Vec::new();
     for _ in 0..3 {
-        told.extend(rig.pass(100_000));
+        sent.extend(rig.advance_us(100_000));
     }
-    assert!(matches!(only_step(&told).1, OperatorStep::AddPeer { peer } if peer.store == store(3)));
+    assert!(matches!(only_step(&sent).1, OperatorStep::AddPeer { peer } if peer.store == store(3)));
 }
 
 #[test]
 fn scheduling_is_deterministic() {
     let run = || {
         let options = SchedulerOptions::default();
-        let mut cluster = MockLeaders::new(Rig::by(config(options), &CORRECT), on_three_stores(30));
+        let mut cluster = MockLeaders::new(
+            Harness::with_rules(config(options), &CORRECT),
+            regions_on_three_stores(30),
+        );
         for _ in 0..50 {
             cluster.run_second(&[1, 2, 3, 4]);
         }
         let regions: Vec<Region> = cluster
-            .words
+            .heartbeats
             .into_values()
             .map(|message| message.region)
             .collect();
@@ -681,13 +704,13 @@ fn idle_balancer_backs_off() {
         balance_region: true,
         ..passive()
     };
-    let mut rig = Rig::new(balance_region);
+    let mut rig = Harness::new(balance_region);
     rig.region_heartbeat(&heartbeat(&first_region()));
     let mut waits = Vec::new();
     for _ in 0..40 {
-        let at = rig.wake_at.expect("a balancer looks again");
+        let at = rig.wake_at.expect("next balancer run should be scheduled");
         waits.push(at.since(rig.now));
-        rig.pass(at.since(rig.now));
+        rig.advance_us(at.since(rig.now));
     }
     assert_eq!(waits[..3], [13_000, 16_900, 21_970]);
     assert_eq!(waits.last(), Some(&5_000_000));

@@ -2,18 +2,20 @@
 
 use scheduler::Refused;
 
-use crate::support::{Rig, epoch, first_region, heartbeat, passive, peer, region};
+use crate::support::{Harness, epoch, first_region, heartbeat, passive, peer, region};
 
 #[test]
 fn bootstrap_region_routes_all_keys_without_leader() {
-    let mut rig = Rig::new(passive());
-    let route = rig.route("k").expect("it is there from the start");
+    let mut rig = Harness::new(passive());
+    let route = rig
+        .route("k")
+        .expect("bootstrap region should have a route");
     assert_eq!((route.region, route.leader), (first_region(), None));
 }
 
 #[test]
 fn route_returns_last_reported_leader() {
-    let mut rig = Rig::new(passive());
+    let mut rig = Harness::new(passive());
     let mut message = heartbeat(&first_region());
     rig.region_heartbeat(&message);
     assert_eq!(rig.route("k").and_then(|it| it.leader), Some(peer(1, 1)));
@@ -24,7 +26,7 @@ fn route_returns_last_reported_leader() {
 
 #[test]
 fn deposed_leader_does_not_replace_successor() {
-    let mut rig = Rig::new(passive());
+    let mut rig = Harness::new(passive());
     let old = heartbeat(&first_region());
     rig.region_heartbeat(&old);
     let mut new = old.clone();
@@ -47,12 +49,12 @@ fn deposed_leader_does_not_replace_successor() {
 
 #[test]
 fn unreported_split_half_has_no_route() {
-    let mut rig = Rig::new(passive());
+    let mut rig = Harness::new(passive());
     rig.region_heartbeat(&heartbeat(&first_region()));
     let peers = first_region().peers;
     let left = region(1, ("", "m"), epoch(1, 2), &peers);
     rig.region_heartbeat(&heartbeat(&left));
-    let id = |rig: &mut Rig, key: &str| rig.route(key).map(|it| it.region.id.get());
+    let id = |rig: &mut Harness, key: &str| rig.route(key).map(|it| it.region.id.get());
     assert_eq!((id(&mut rig, "a"), id(&mut rig, "m")), (Some(1), None));
     let right = region(5, ("m", ""), epoch(1, 2), &[peer(6, 2)]);
     rig.region_heartbeat(&heartbeat(&right));
@@ -62,7 +64,7 @@ fn unreported_split_half_has_no_route() {
 
 #[test]
 fn stale_leader_does_not_restore_evicted_region() {
-    let mut rig = Rig::new(passive());
+    let mut rig = Harness::new(passive());
     let old = heartbeat(&first_region());
     rig.region_heartbeat(&old);
     // The new half reports first, so region 1 is unknown until it also reports.
@@ -86,14 +88,14 @@ fn stale_leader_does_not_restore_evicted_region() {
 
 #[test]
 fn routes_are_available_right_after_restart() {
-    let mut rig = Rig::new(passive());
+    let mut rig = Harness::new(passive());
     let left = region(1, ("", "m"), epoch(1, 2), &first_region().peers);
     let right = region(5, ("m", ""), epoch(1, 2), &[peer(6, 2)]);
     rig.region_heartbeat(&heartbeat(&left));
     rig.region_heartbeat(&heartbeat(&right));
     let before = (rig.route("a"), rig.route("z"));
     assert_eq!(before.1.as_ref().and_then(|it| it.leader), Some(peer(6, 2)));
-    rig.restart().expect("its disk is sound");
+    rig.restart().expect("restart should succeed");
     assert_eq!((rig.route("a"), rig.route("z")), before);
     // The region from before the split does not come back.
     let old = region(1, ("", ""), epoch(1, 1), &first_region().peers);

@@ -1,6 +1,6 @@
 //! Shared test helpers: region builders and a scheduler harness with a disk and a clock.
 
-#![allow(dead_code, reason = "each test target needs its own part of it")]
+#![allow(dead_code, reason = "each test target uses only some helpers")]
 
 use std::sync::Arc;
 
@@ -24,7 +24,7 @@ use types::{
     time::StoreTime,
 };
 
-pub(crate) const SECOND: u64 = 1_000_000;
+pub(crate) const SECOND_US: u64 = 1_000_000;
 
 pub(crate) const fn store(id: u64) -> StoreId {
     StoreId::new(id)
@@ -104,34 +104,34 @@ pub(crate) fn config(scheduler: SchedulerOptions) -> BootConfig {
 }
 
 /// A test harness that runs a scheduler with an in-memory disk and a manual clock.
-pub(crate) struct Rig {
+pub(crate) struct Harness {
     pub(crate) config: BootConfig,
     pub(crate) rules: &'static Rules,
     pub(crate) scheduler: Scheduler,
     pub(crate) disk: MemoryDisk,
     pub(crate) now: StoreTime,
-    /// The pending write, if `holds_disk` is set.
-    pub(crate) open: Option<Arc<DiskWrite>>,
+    /// The pending write, if `is_disk_manual` is set.
+    pub(crate) pending_write: Option<Arc<DiskWrite>>,
     /// Whether writes stay pending until the test completes them.
-    pub(crate) holds_disk: bool,
+    pub(crate) is_disk_manual: bool,
     pub(crate) wake_at: Option<StoreTime>,
 }
 
-impl Rig {
+impl Harness {
     /// Starts a scheduler on an empty disk and completes its first write.
     pub(crate) fn new(options: SchedulerOptions) -> Self {
-        Self::by(config(options), &CORRECT)
+        Self::with_rules(config(options), &CORRECT)
     }
 
-    pub(crate) fn by(config: BootConfig, rules: &'static Rules) -> Self {
-        let mut rig = Self::held(config, rules);
-        rig.holds_disk = false;
-        rig.close_write();
+    pub(crate) fn with_rules(config: BootConfig, rules: &'static Rules) -> Self {
+        let mut rig = Self::with_manual_disk(config, rules);
+        rig.is_disk_manual = false;
+        rig.complete_write();
         rig
     }
 
     /// Starts a scheduler on an empty disk whose writes must be completed manually.
-    pub(crate) fn held(config: BootConfig, rules: &'static Rules) -> Self {
+    pub(crate) fn with_manual_disk(config: BootConfig, rules: &'static Rules) -> Self {
         let mut output = Output::default();
         let (now, disk) = (StoreTime::ZERO, MemoryDisk::new());
         let image = DiskImage::default();
@@ -139,17 +139,17 @@ impl Rig {
         Self {
             config,
             rules,
-            scheduler: scheduler.expect("an empty disk is sound"),
+            scheduler: scheduler.expect("empty disk should boot"),
             disk,
             now,
-            open: output.write.take(),
-            holds_disk: true,
+            pending_write: output.write.take(),
+            is_disk_manual: true,
             wake_at: output.wake_at,
         }
     }
 
-    /// Delivers `inputs`. Also completes any resulting writes, unless `holds_disk` is set.
-    pub(crate) fn give(&mut self, inputs: Vec<Input>) -> Output {
+    /// Delivers `inputs`. Also completes any resulting writes, unless `is_disk_manual` is set.
+    pub(crate) fn deliver(&mut self, inputs: Vec<Input>) -> Output {
         let inputs = inputs.into_iter();
         let inputs = inputs.map(|input| Delivered {
             event: EVENT,
@@ -163,28 +163,28 @@ impl Rig {
         self.scheduler.handle(&envelope, &mut output);
         self.wake_at = output.wake_at;
         if let Some(write) = output.write.take() {
-            assert!(self.open.is_none(), "two writes are open");
-            self.open = Some(write);
+            assert!(self.pending_write.is_none(), "two writes in flight");
+            self.pending_write = Some(write);
         }
-        if !self.holds_disk && self.open.is_some() {
-            let more = self.close_write();
+        if !self.is_disk_manual && self.pending_write.is_some() {
+            let more = self.complete_write();
             output.from_scheduler.extend(more.from_scheduler);
         }
         output
     }
 
     /// Completes the pending write.
-    pub(crate) fn close_write(&mut self) -> Output {
-        let Some(write) = self.open.take() else {
+    pub(crate) fn complete_write(&mut self) -> Output {
+        let Some(write) = self.pending_write.take() else {
             return Output::default();
         };
         self.disk.apply(&write);
-        self.give(vec![Input::Durable(write.cycle)])
+        self.deliver(vec![Input::Durable(write.cycle)])
     }
 
     /// Crashes the scheduler, losing any pending write, and restarts it from its disk.
     pub(crate) fn restart(&mut self) -> Result<(), Stop> {
-        self.open = None;
+        self.pending_write = None;
         let image = self.disk.image();
         let mut output = Output::default();
         self.scheduler = Scheduler::boot_with_rules(
@@ -196,27 +196,27 @@ impl Rig {
             &mut output,
         )?;
         self.wake_at = output.wake_at;
-        self.open = output.write.take();
-        if !self.holds_disk {
-            self.close_write();
+        self.pending_write = output.write.take();
+        if !self.is_disk_manual {
+            self.complete_write();
         }
         Ok(())
     }
 
-    pub(crate) fn pass(&mut self, us: u64) -> Vec<(StoreId, FromScheduler)> {
+    pub(crate) fn advance_us(&mut self, us: u64) -> Vec<(StoreId, FromScheduler)> {
         self.now = self.now.plus(us);
-        self.give(vec![Input::Wake]).from_scheduler
+        self.deliver(vec![Input::Wake]).from_scheduler
     }
 
     pub(crate) fn region_heartbeat(
         &mut self,
         message: &RegionHeartbeat,
     ) -> Vec<(StoreId, FromScheduler)> {
-        self.give(vec![says(message)]).from_scheduler
+        self.deliver(vec![heartbeat_input(message)]).from_scheduler
     }
 
-    pub(crate) fn stores_report(&mut self, stores: &[u64]) -> Vec<(StoreId, FromScheduler)> {
-        let words = stores.iter().map(|id| Input::ToScheduler {
+    pub(crate) fn store_heartbeats(&mut self, stores: &[u64]) -> Vec<(StoreId, FromScheduler)> {
+        let messages = stores.iter().map(|id| Input::ToScheduler {
             from: store(*id),
             message: ToScheduler::Store(StoreHeartbeat {
                 regions: 0,
@@ -224,18 +224,18 @@ impl Rig {
                 size: 0,
             }),
         });
-        self.give(words.collect()).from_scheduler
+        self.deliver(messages.collect()).from_scheduler
     }
 
     pub(crate) fn request_operator(
         &mut self,
         request: OperatorRequest,
     ) -> Vec<(StoreId, FromScheduler)> {
-        self.give(vec![Input::Operator(request)]).from_scheduler
+        self.deliver(vec![Input::Operator(request)]).from_scheduler
     }
 
-    pub(crate) fn asks_split(&mut self, region: &Region, key: &str) -> Option<FromScheduler> {
-        let output = self.give(vec![asks_split(region, key)]);
+    pub(crate) fn request_split(&mut self, region: &Region, key: &str) -> Option<FromScheduler> {
+        let output = self.deliver(vec![ask_split_input(region, key)]);
         output
             .from_scheduler
             .into_iter()
@@ -249,22 +249,22 @@ impl Rig {
             seq: 1,
         };
         let key = key.as_bytes().to_vec().into();
-        let output = self.give(vec![Input::FindRoute(RouteRequest { id, key })]);
+        let output = self.deliver(vec![Input::FindRoute(RouteRequest { id, key })]);
         let reply = output.routes.into_iter().next();
-        reply.expect("every question is answered").route
+        reply.expect("expected a route reply").route
     }
 }
 
 pub(crate) const EVENT: EventId = EventId { segment: 1, seq: 1 };
 
-pub(crate) fn says(message: &RegionHeartbeat) -> Input {
+pub(crate) fn heartbeat_input(message: &RegionHeartbeat) -> Input {
     Input::ToScheduler {
         from: message.leader.store,
         message: ToScheduler::Region(message.clone()),
     }
 }
 
-pub(crate) fn asks_split(region: &Region, key: &str) -> Input {
+pub(crate) fn ask_split_input(region: &Region, key: &str) -> Input {
     Input::ToScheduler {
         from: region.peers[0].store,
         message: ToScheduler::AskSplit {
@@ -275,9 +275,9 @@ pub(crate) fn asks_split(region: &Region, key: &str) -> Input {
 }
 
 /// Asserts that there is exactly one message, a step, and returns it with its destination store.
-pub(crate) fn only_step(words: &[(StoreId, FromScheduler)]) -> (StoreId, OperatorStep) {
-    match words {
+pub(crate) fn only_step(messages: &[(StoreId, FromScheduler)]) -> (StoreId, OperatorStep) {
+    match messages {
         [(store, FromScheduler::Step { step, .. })] => (*store, step.clone()),
-        other => panic!("not one step: {other:?}"),
+        other => panic!("expected exactly one step: {other:?}"),
     }
 }

@@ -14,15 +14,15 @@ use types::{
     time::StoreTime,
 };
 
-use crate::support::{EVENT, Rig, SECOND, config, passive, store};
+use crate::support::{EVENT, Harness, SECOND_US, config, passive, store};
 
 /// Stores, the scheduler, and the messages between them.
 struct TestCluster {
-    rig: Rig,
+    rig: Harness,
     stores: BTreeMap<StoreId, (Store, MemoryDisk)>,
     queue: VecDeque<(StoreId, Input)>,
     replies: BTreeMap<u64, Result<CommandResult, ReplyError>>,
-    asked: u64,
+    last_seq: u64,
 }
 
 impl TestCluster {
@@ -32,11 +32,11 @@ impl TestCluster {
         config.options.region_max_bytes = 300;
         config.options.region_split_bytes = 200;
         let mut cluster = Self {
-            rig: Rig::by(config, &CORRECT),
+            rig: Harness::with_rules(config, &CORRECT),
             stores: BTreeMap::new(),
             queue: VecDeque::new(),
             replies: BTreeMap::new(),
-            asked: 0,
+            last_seq: 0,
         };
         for id in 1..=count {
             cluster.start_store(store(id));
@@ -53,7 +53,7 @@ impl TestCluster {
         };
         let (image, now, mut output) = (DiskImage::default(), self.rig.now, Output::default());
         let booted = Store::boot(&config, &image, now, EVENT, &mut output);
-        let booted = booted.expect("an empty disk is sound");
+        let booted = booted.expect("empty disk should boot");
         self.stores.insert(id, (booted, MemoryDisk::new()));
         self.handle_output(id, output);
     }
@@ -62,7 +62,7 @@ impl TestCluster {
     fn handle_output(&mut self, id: StoreId, output: Output) {
         assert_eq!(output.stop, None, "{id}");
         if let Some(write) = output.write {
-            let (_, disk) = self.stores.get_mut(&id).expect("it is there");
+            let (_, disk) = self.stores.get_mut(&id).expect("store should exist");
             disk.apply(&write);
             self.queue.push_back((id, Input::Durable(write.cycle)));
         }
@@ -79,15 +79,15 @@ impl TestCluster {
         }
     }
 
-    fn give(&mut self, to: StoreId, input: Input) {
+    fn deliver(&mut self, to: StoreId, input: Input) {
         if to == StoreId::SCHEDULER {
-            let told = self.rig.give(vec![input]).from_scheduler;
-            let told = told.into_iter();
+            let sent = self.rig.deliver(vec![input]).from_scheduler;
+            let sent = sent.into_iter();
             self.queue
-                .extend(told.map(|(to, message)| (to, Input::FromScheduler(message))));
+                .extend(sent.map(|(to, message)| (to, Input::FromScheduler(message))));
             return;
         }
-        let Some((known, _)) = self.stores.get_mut(&to) else {
+        let Some((store, _)) = self.stores.get_mut(&to) else {
             return;
         };
         let (now, mut output) = (self.rig.now, Output::default());
@@ -95,13 +95,13 @@ impl TestCluster {
             event: EVENT,
             input,
         }];
-        known.handle(&Envelope { now, inputs }, &mut output);
+        store.handle(&Envelope { now, inputs }, &mut output);
         self.handle_output(to, output);
     }
 
     fn run_seconds(&mut self, seconds: u64) {
         let tick_us = self.rig.config.options.tick_us;
-        let end = self.rig.now.plus(seconds * SECOND);
+        let end = self.rig.now.plus(seconds * SECOND_US);
         while self.rig.now < end {
             self.rig.now = StoreTime::new(self.rig.now.get() + tick_us);
             self.queue.push_back((StoreId::SCHEDULER, Input::Wake));
@@ -109,21 +109,21 @@ impl TestCluster {
             self.queue
                 .extend(ids.into_iter().map(|id| (id, Input::Wake)));
             while let Some((to, input)) = self.queue.pop_front() {
-                self.give(to, input);
+                self.deliver(to, input);
             }
         }
     }
 
     /// Sends a command to the leader that the scheduler routes it to, retrying until it succeeds.
-    fn ask(&mut self, command: &Command) -> CommandResult {
+    fn call(&mut self, command: &Command) -> CommandResult {
         for _ in 0..60 {
-            let key = String::from_utf8(command.key().to_vec()).expect("keys are text");
+            let key = String::from_utf8(command.key().to_vec()).expect("key should be UTF-8");
             let route = self.rig.route(&key);
             if let Some((region, leader)) = route.and_then(|it| Some((it.region, it.leader?))) {
-                self.asked += 1;
+                self.last_seq += 1;
                 let id = RequestId {
                     client: ClientId::new(1),
-                    seq: self.asked,
+                    seq: self.last_seq,
                 };
                 let request = Request {
                     id,
@@ -136,17 +136,17 @@ impl TestCluster {
                     .push_back((leader.store, Input::Request(request)));
             }
             self.run_seconds(1);
-            if let Some(Ok(result)) = self.replies.remove(&self.asked) {
+            if let Some(Ok(result)) = self.replies.remove(&self.last_seq) {
                 return result;
             }
         }
-        panic!("nobody carries {command:?} out");
+        panic!("{command:?} did not succeed within 60 s");
     }
 
     fn fill(&mut self, count: u64) {
         for at in 0..count {
             let (key, value) = pair(at);
-            assert_eq!(self.ask(&Command::put(key, value)), CommandResult::Put);
+            assert_eq!(self.call(&Command::put(key, value)), CommandResult::Put);
         }
     }
 
@@ -154,7 +154,7 @@ impl TestCluster {
         for at in 0..count {
             let (key, value) = pair(at);
             let value = Some(value);
-            assert_eq!(self.ask(&Command::get(key)), CommandResult::Get { value });
+            assert_eq!(self.call(&Command::get(key)), CommandResult::Get { value });
         }
     }
 
@@ -208,8 +208,8 @@ fn manual_move_preserves_data() {
             },
         );
         cluster.fill(30);
-        let route = cluster.rig.route("k020").expect("it is known");
-        let from = route.leader.expect("it is led").store;
+        let route = cluster.rig.route("k020").expect("region should be known");
+        let from = route.leader.expect("region should have a leader").store;
         let (region, to) = (route.region.id, store(4));
         cluster
             .rig
@@ -221,7 +221,7 @@ fn manual_move_preserves_data() {
             .cluster()
             .map()
             .get(region)
-            .expect("it is known");
+            .expect("region should be known");
         let stores: Vec<StoreId> = moved.region.peers.iter().map(|it| it.store).collect();
         assert!(stores.len() == 3 && stores.contains(&to), "{stores:?}");
         assert!(
@@ -244,8 +244,8 @@ fn down_store_replicas_are_replaced_without_data_loss() {
         4,
         SchedulerOptions {
             repair: true,
-            disconnected_us: 2 * SECOND,
-            store_down_us: 5 * SECOND,
+            disconnected_us: 2 * SECOND_US,
+            store_down_us: 5 * SECOND_US,
             ..passive()
         },
     );
@@ -253,7 +253,7 @@ fn down_store_replicas_are_replaced_without_data_loss() {
     cluster.stores.remove(&store(2));
     cluster.run_seconds(2);
     // The scheduler also crashes and restarts while store 2 is down.
-    cluster.rig.restart().expect("its disk is sound");
+    cluster.rig.restart().expect("restart should succeed");
     cluster.run_seconds(40);
     let region_stores = cluster.region_stores();
     assert!(region_stores.len() >= 3, "{} regions", region_stores.len());
@@ -288,6 +288,6 @@ fn regions_are_rebalanced_onto_new_store() {
         "{region_stores:?}"
     );
     let moved = cluster.rig.scheduler.operators().running().count();
-    assert_eq!(moved, 0, "moves go on");
+    assert_eq!(moved, 0, "balancing did not converge");
     cluster.check_data(80);
 }

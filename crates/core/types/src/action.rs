@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 use strum::{IntoStaticStr, VariantNames};
 
 use crate::{
-    event::MadeBy,
+    event::OutputId,
     id::{RegionId, StoreId, number},
     link::LinkPlan,
     permission::Permission,
@@ -80,7 +80,7 @@ pub enum Action {
     },
     /// Holds, releases, drops, delays or duplicates an in-flight message.
     Message {
-        id: MadeBy,
+        id: OutputId,
         /// Whether to target the second copy of a duplicated message.
         duplicate: bool,
         action: MessageAction,
@@ -224,7 +224,7 @@ impl Action {
 }
 
 /// The maximum number of stores in a cluster.
-pub const STORES_MAX: u64 = 9;
+pub const MAX_STORES: u64 = 9;
 
 /// An action on an in-flight message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -237,7 +237,7 @@ pub enum MessageAction {
     Drop,
     /// Delays the message. Other messages can overtake it.
     Delay {
-        /// The delay in milliseconds, from 1 to [`DELAY_MS_MAX`].
+        /// The delay in milliseconds, from 1 to [`MAX_DELAY_MS`].
         ms: u64,
     },
     /// Sends a second copy with the same latency.
@@ -245,7 +245,7 @@ pub enum MessageAction {
 }
 
 /// The maximum message delay, in milliseconds.
-pub const DELAY_MS_MAX: u64 = 600_000;
+pub const MAX_DELAY_MS: u64 = 600_000;
 
 /// The ID that a store gets after its disk is wiped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -258,12 +258,12 @@ pub enum Identity {
 
 /// The result of an accepted action.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Acted {
+pub enum ActionOutcome {
     Done,
     /// The client has accepted the command.
     Submitted(OperationId),
     /// The ID of the added or wiped store.
-    ReturnsAs(StoreId),
+    StoreAssigned(StoreId),
 }
 
 /// The reason why an action was rejected. A rejected action has no effect.
@@ -312,16 +312,16 @@ pub enum Misuse {
     NoSuchLink { store: StoreId },
     /// The message is not in flight.
     #[error("message {id} is not in flight")]
-    NoSuchMessage { id: MadeBy },
+    NoSuchMessage { id: OutputId },
     /// A held message can only be released, dropped or duplicated.
     #[error("message {id} is held")]
-    MessageHeld { id: MadeBy },
+    MessageHeld { id: OutputId },
     /// The message is not held by the user.
     #[error("message {id} is not held")]
-    MessageNotHeld { id: MadeBy },
+    MessageNotHeld { id: OutputId },
     /// The message has already been duplicated, and both copies are in flight.
     #[error("message {id} is already duplicated")]
-    MessageDoubled { id: MadeBy },
+    MessageDoubled { id: OutputId },
     #[error("the delay must be 1 to {limit} ms, not {ms}")]
     BadDelay { ms: u64, limit: u64 },
     #[error(transparent)]
@@ -357,10 +357,10 @@ pub enum Misuse {
 }
 
 /// The maximum key size, in bytes.
-pub const KEY_BYTES_MAX: u64 = 4 * 1024;
+pub const MAX_KEY_BYTES: u64 = 4 * 1024;
 /// The maximum value size, in bytes.
-pub const VALUE_BYTES_MAX: u64 = 1024 * 1024;
+pub const MAX_VALUE_BYTES: u64 = 1024 * 1024;
 /// The maximum number of changes in a batch.
-pub const BATCH_CHANGES_MAX: u64 = 1_000;
+pub const MAX_BATCH_CHANGES: u64 = 1_000;
 /// The maximum total size of the keys and values in a batch, in bytes.
-pub const BATCH_BYTES_MAX: u64 = VALUE_BYTES_MAX + KEY_BYTES_MAX;
+pub const MAX_BATCH_BYTES: u64 = MAX_VALUE_BYTES + MAX_KEY_BYTES;

@@ -43,36 +43,35 @@ pub fn encode<T: Serialize + ?Sized>(value: &T) -> Vec<u8> {
 /// See [`encode`].
 pub fn encode_to<T: Serialize + ?Sized>(value: &T, bytes: &mut Vec<u8>) {
     bytes.clear();
-    postcard::serialize_with_flavor(value, Growing(bytes))
-        .expect("a value of this workspace has a postcard form");
+    postcard::serialize_with_flavor(value, VecFlavor(bytes)).expect("failed to encode value");
 }
 
-/// Calls `show` with the canonical encoding of `value`. Does not allocate for small values.
+/// Calls `f` with the canonical encoding of `value`. Does not allocate for small values.
 ///
 /// # Panics
 ///
 /// See [`encode`].
-pub fn with_bytes<T: Serialize + ?Sized, R>(value: &T, show: impl FnOnce(&[u8]) -> R) -> R {
-    let mut small = [0; SMALL_BYTES];
-    let bytes = &mut small[..];
-    match postcard::serialize_with_flavor(value, Fixed { bytes, len: 0 }) {
-        Ok(len) => show(&small[..len]),
-        Err(_) => show(&encode(value)),
+pub fn with_bytes<T: Serialize + ?Sized, R>(value: &T, f: impl FnOnce(&[u8]) -> R) -> R {
+    let mut buffer = [0; STACK_BUFFER_BYTES];
+    let bytes = &mut buffer[..];
+    match postcard::serialize_with_flavor(value, SliceFlavor { bytes, len: 0 }) {
+        Ok(len) => f(&buffer[..len]),
+        Err(_) => f(&encode(value)),
     }
 }
 
 /// The initial capacity for an encoded value.
 const INITIAL_CAPACITY: usize = 64;
 /// The size of the stack buffer in [`with_bytes`].
-const SMALL_BYTES: usize = 96;
+const STACK_BUFFER_BYTES: usize = 96;
 /// Up to this length, copying byte by byte is faster than `memcpy`. Almost all writes are integers
 /// of one to five bytes.
-const SHORT_BYTES: usize = 10;
+const MAX_BYTEWISE_COPY_LEN: usize = 10;
 
 /// Appends to a vector.
-struct Growing<'a>(&'a mut Vec<u8>);
+struct VecFlavor<'a>(&'a mut Vec<u8>);
 
-impl Flavor for Growing<'_> {
+impl Flavor for VecFlavor<'_> {
     type Output = ();
 
     #[inline]
@@ -83,7 +82,7 @@ impl Flavor for Growing<'_> {
 
     #[inline]
     fn try_extend(&mut self, bytes: &[u8]) -> postcard::Result<()> {
-        if bytes.len() <= SHORT_BYTES {
+        if bytes.len() <= MAX_BYTEWISE_COPY_LEN {
             for byte in bytes {
                 self.0.push(*byte);
             }
@@ -99,31 +98,31 @@ impl Flavor for Growing<'_> {
 }
 
 /// Writes into a fixed buffer, and fails if it is full.
-struct Fixed<'a> {
+struct SliceFlavor<'a> {
     bytes: &'a mut [u8],
     len: usize,
 }
 
-impl Flavor for Fixed<'_> {
+impl Flavor for SliceFlavor<'_> {
     type Output = usize;
 
     #[inline]
     fn try_push(&mut self, byte: u8) -> postcard::Result<()> {
-        let place = self.bytes.get_mut(self.len);
-        *place.ok_or(postcard::Error::SerializeBufferFull)? = byte;
+        let slot = self.bytes.get_mut(self.len);
+        *slot.ok_or(postcard::Error::SerializeBufferFull)? = byte;
         self.len += 1;
         Ok(())
     }
 
     #[inline]
     fn try_extend(&mut self, bytes: &[u8]) -> postcard::Result<()> {
-        if bytes.len() <= SHORT_BYTES {
+        if bytes.len() <= MAX_BYTEWISE_COPY_LEN {
             return bytes.iter().try_for_each(|byte| self.try_push(*byte));
         }
         let end = self.len + bytes.len();
-        let place = self.bytes.get_mut(self.len..end);
-        let place = place.ok_or(postcard::Error::SerializeBufferFull)?;
-        place.copy_from_slice(bytes);
+        let slot = self.bytes.get_mut(self.len..end);
+        let slot = slot.ok_or(postcard::Error::SerializeBufferFull)?;
+        slot.copy_from_slice(bytes);
         self.len = end;
         Ok(())
     }
@@ -177,10 +176,10 @@ pub fn hash(bytes: &[u8]) -> u64 {
     xxhash_rust::xxh3::xxh3_64(bytes)
 }
 
-/// Extends the running hash `before` with `bytes`.
+/// Extends the running hash `previous` with `bytes`.
 #[must_use]
-pub fn chain(before: u64, bytes: &[u8]) -> u64 {
-    xxhash_rust::xxh3::xxh3_64_with_seed(bytes, before)
+pub fn chain(previous: u64, bytes: &[u8]) -> u64 {
+    xxhash_rust::xxh3::xxh3_64_with_seed(bytes, previous)
 }
 
 /// Returns the hash of a value's canonical encoding.
@@ -205,14 +204,14 @@ mod tests {
 
     #[test]
     fn all_encoders_match_postcard() {
-        let words = ["", "a word", "a longer word", &"a long word ".repeat(20)];
-        for word in words {
-            let value = (7_u8, u64::MAX, Some(word), vec![1_u32, 300, 70_000]);
-            let expected = postcard::to_allocvec(&value).expect("it has a form");
+        let strings = ["", "a word", "a longer word", &"a long word ".repeat(20)];
+        for string in strings {
+            let value = (7_u8, u64::MAX, Some(string), vec![1_u32, 300, 70_000]);
+            let expected = postcard::to_allocvec(&value).expect("encoding failed");
             assert_eq!(encode(&value), expected);
-            let mut kept = vec![9; 500];
-            encode_to(&value, &mut kept);
-            assert_eq!(kept, expected);
+            let mut reused = vec![9; 500];
+            encode_to(&value, &mut reused);
+            assert_eq!(reused, expected);
             assert!(with_bytes(&value, |bytes| bytes == expected));
         }
     }

@@ -46,7 +46,7 @@ pub enum Table {
 impl Table {
     /// All tables, in declaration order.
     pub const ALL: [Self; Self::VARIANTS.len()] =
-        *Self::VARIANTS.first_chunk().expect("all of them");
+        *Self::VARIANTS.first_chunk().expect("same length");
 
     /// The name of the object store.
     #[must_use]
@@ -135,6 +135,7 @@ pub struct Field {
     pub value: FieldValue,
 }
 
+/// The value of a [`Field`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FieldValue {
     /// A number below 2^53.
@@ -142,6 +143,7 @@ pub enum FieldValue {
     Text(String),
 }
 
+/// The value of a row, with a checksum to detect corruption.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RowValue {
     /// The encoded value.
@@ -150,6 +152,7 @@ pub struct RowValue {
     pub crc: u32,
 }
 
+/// A key and its value, as stored on disk.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Row {
     pub key: RowKey,

@@ -37,13 +37,13 @@ impl fmt::Display for EventId {
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize,
 )]
-pub struct MadeBy {
+pub struct OutputId {
     pub event: EventId,
     /// The zero-based position among everything the event produced, ordered by store and output.
     pub nth: u32,
 }
 
-impl fmt::Display for MadeBy {
+impl fmt::Display for OutputId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}#{}", self.event, self.nth)
     }

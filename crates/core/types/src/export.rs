@@ -82,8 +82,8 @@ mod tests {
         newer[MAGIC.len()] += 1;
         let found = VERSION + 1;
         assert_eq!(decode(&newer), Err(ExportError::OtherVersion { found }));
-        let whole = encode(&one_disk());
-        let cut = &whole[..whole.len() - 1];
-        assert!(matches!(decode(cut), Err(ExportError::Damaged(_))));
+        let encoded = encode(&one_disk());
+        let truncated = &encoded[..encoded.len() - 1];
+        assert!(matches!(decode(truncated), Err(ExportError::Damaged(_))));
     }
 }

@@ -23,49 +23,49 @@ const MULTIPLIER: u64 = 0x9e37_79b9_7f4a_7c15;
 ///
 /// Panics if `value` contains a float, or a sequence or map of unknown length.
 #[must_use]
-pub fn of<T: Serialize + ?Sized>(value: &T) -> u64 {
+pub fn hash<T: Serialize + ?Sized>(value: &T) -> u64 {
     chain(0, value)
 }
 
-/// Extends the running hash `before` with `value`.
+/// Extends the running hash `previous` with `value`.
 ///
 /// # Panics
 ///
-/// See [`of`].
+/// See [`hash`].
 #[must_use]
-pub fn chain<T: Serialize + ?Sized>(before: u64, value: &T) -> u64 {
-    let mut words = Words(before);
-    words.word(1);
-    let result = value.serialize(&mut words);
-    result.expect("a value of this workspace can be serialised");
-    words.0
+pub fn chain<T: Serialize + ?Sized>(previous: u64, value: &T) -> u64 {
+    let mut hasher = Hasher(previous);
+    hasher.write_u64(1);
+    let result = value.serialize(&mut hasher);
+    result.expect("failed to hash value");
+    hasher.0
 }
 
 /// The hasher state.
-struct Words(u64);
+struct Hasher(u64);
 
-impl Words {
+impl Hasher {
     #[inline]
-    fn word(&mut self, word: u64) {
+    fn write_u64(&mut self, word: u64) {
         let product = (self.0 ^ word).wrapping_mul(MULTIPLIER);
         self.0 = product ^ (product >> 32);
     }
 
     #[inline]
-    fn len(&mut self, len: usize) {
-        self.word(len as u64);
+    fn write_len(&mut self, len: usize) {
+        self.write_u64(len as u64);
     }
 
-    fn bytes(&mut self, bytes: &[u8]) {
-        self.len(bytes.len());
+    fn write_bytes(&mut self, bytes: &[u8]) {
+        self.write_len(bytes.len());
         let (words, rest) = bytes.as_chunks();
         for word in words {
-            self.word(u64::from_le_bytes(*word));
+            self.write_u64(u64::from_le_bytes(*word));
         }
         if !rest.is_empty() {
             let mut last = [0; 8];
             last[..rest.len()].copy_from_slice(rest);
-            self.word(u64::from_le_bytes(last));
+            self.write_u64(u64::from_le_bytes(last));
         }
     }
 }
@@ -73,30 +73,30 @@ impl Words {
 /// The error for a value that cannot be hashed.
 #[derive(Debug, thiserror::Error)]
 #[error("{0}")]
-struct Unfit(String);
+struct HashError(String);
 
-impl ser::Error for Unfit {
+impl ser::Error for HashError {
     fn custom<T: Display>(message: T) -> Self {
         Self(message.to_string())
     }
 }
 
 /// Implements serializer methods that hash a number as one word.
-macro_rules! numbers {
+macro_rules! serialize_numbers {
     ($($method:ident: $number:ty),* $(,)?) => {
         $(
             #[inline]
-            fn $method(self, value: $number) -> Result<(), Unfit> {
-                self.word(u64::from(value));
+            fn $method(self, value: $number) -> Result<(), HashError> {
+                self.write_u64(u64::from(value));
                 Ok(())
             }
         )*
     };
 }
 
-impl Serializer for &mut Words {
+impl Serializer for &mut Hasher {
     type Ok = ();
-    type Error = Unfit;
+    type Error = HashError;
     type SerializeSeq = Self;
     type SerializeTuple = Self;
     type SerializeTupleStruct = Self;
@@ -105,7 +105,7 @@ impl Serializer for &mut Words {
     type SerializeStruct = Self;
     type SerializeStructVariant = Self;
 
-    numbers! {
+    serialize_numbers! {
         serialize_bool: bool,
         serialize_u8: u8,
         serialize_u16: u16,
@@ -114,59 +114,59 @@ impl Serializer for &mut Words {
         serialize_char: char,
     }
 
-    fn serialize_i8(self, value: i8) -> Result<(), Unfit> {
+    fn serialize_i8(self, value: i8) -> Result<(), HashError> {
         self.serialize_i64(value.into())
     }
 
-    fn serialize_i16(self, value: i16) -> Result<(), Unfit> {
+    fn serialize_i16(self, value: i16) -> Result<(), HashError> {
         self.serialize_i64(value.into())
     }
 
-    fn serialize_i32(self, value: i32) -> Result<(), Unfit> {
+    fn serialize_i32(self, value: i32) -> Result<(), HashError> {
         self.serialize_i64(value.into())
     }
 
-    fn serialize_i64(self, value: i64) -> Result<(), Unfit> {
-        self.word(value.cast_unsigned());
+    fn serialize_i64(self, value: i64) -> Result<(), HashError> {
+        self.write_u64(value.cast_unsigned());
         Ok(())
     }
 
-    #[expect(clippy::disallowed_types, reason = "it has to be refused")]
-    fn serialize_f32(self, _: f32) -> Result<(), Unfit> {
-        Err(ser::Error::custom("a run has no fractions"))
+    #[expect(clippy::disallowed_types, reason = "required by `Serializer`")]
+    fn serialize_f32(self, _: f32) -> Result<(), HashError> {
+        Err(ser::Error::custom("floats are unsupported"))
     }
 
-    #[expect(clippy::disallowed_types, reason = "it has to be refused")]
-    fn serialize_f64(self, _: f64) -> Result<(), Unfit> {
-        Err(ser::Error::custom("a run has no fractions"))
+    #[expect(clippy::disallowed_types, reason = "required by `Serializer`")]
+    fn serialize_f64(self, _: f64) -> Result<(), HashError> {
+        Err(ser::Error::custom("floats are unsupported"))
     }
 
-    fn serialize_str(self, value: &str) -> Result<(), Unfit> {
+    fn serialize_str(self, value: &str) -> Result<(), HashError> {
         self.serialize_bytes(value.as_bytes())
     }
 
-    fn serialize_bytes(self, value: &[u8]) -> Result<(), Unfit> {
-        self.bytes(value);
+    fn serialize_bytes(self, value: &[u8]) -> Result<(), HashError> {
+        self.write_bytes(value);
         Ok(())
     }
 
     #[inline]
-    fn serialize_none(self) -> Result<(), Unfit> {
-        self.word(0);
+    fn serialize_none(self) -> Result<(), HashError> {
+        self.write_u64(0);
         Ok(())
     }
 
     #[inline]
-    fn serialize_some<T: Serialize + ?Sized>(self, value: &T) -> Result<(), Unfit> {
-        self.word(1);
+    fn serialize_some<T: Serialize + ?Sized>(self, value: &T) -> Result<(), HashError> {
+        self.write_u64(1);
         value.serialize(self)
     }
 
-    fn serialize_unit(self) -> Result<(), Unfit> {
+    fn serialize_unit(self) -> Result<(), HashError> {
         Ok(())
     }
 
-    fn serialize_unit_struct(self, _: &'static str) -> Result<(), Unfit> {
+    fn serialize_unit_struct(self, _: &'static str) -> Result<(), HashError> {
         Ok(())
     }
 
@@ -176,7 +176,7 @@ impl Serializer for &mut Words {
         _: &'static str,
         variant: u32,
         _: &'static str,
-    ) -> Result<(), Unfit> {
+    ) -> Result<(), HashError> {
         self.serialize_u32(variant)
     }
 
@@ -185,7 +185,7 @@ impl Serializer for &mut Words {
         self,
         _: &'static str,
         value: &T,
-    ) -> Result<(), Unfit> {
+    ) -> Result<(), HashError> {
         value.serialize(self)
     }
 
@@ -196,24 +196,24 @@ impl Serializer for &mut Words {
         variant: u32,
         _: &'static str,
         value: &T,
-    ) -> Result<(), Unfit> {
-        self.word(variant.into());
+    ) -> Result<(), HashError> {
+        self.write_u64(variant.into());
         value.serialize(self)
     }
 
     #[inline]
-    fn serialize_seq(self, len: Option<usize>) -> Result<Self, Unfit> {
-        let unknown = || ser::Error::custom("a list that does not know its length");
-        self.len(len.ok_or_else(unknown)?);
+    fn serialize_seq(self, len: Option<usize>) -> Result<Self, HashError> {
+        let unknown = || ser::Error::custom("sequence length is unknown");
+        self.write_len(len.ok_or_else(unknown)?);
         Ok(self)
     }
 
     #[inline]
-    fn serialize_tuple(self, _: usize) -> Result<Self, Unfit> {
+    fn serialize_tuple(self, _: usize) -> Result<Self, HashError> {
         Ok(self)
     }
 
-    fn serialize_tuple_struct(self, _: &'static str, _: usize) -> Result<Self, Unfit> {
+    fn serialize_tuple_struct(self, _: &'static str, _: usize) -> Result<Self, HashError> {
         Ok(self)
     }
 
@@ -224,17 +224,17 @@ impl Serializer for &mut Words {
         variant: u32,
         _: &'static str,
         _: usize,
-    ) -> Result<Self, Unfit> {
-        self.word(variant.into());
+    ) -> Result<Self, HashError> {
+        self.write_u64(variant.into());
         Ok(self)
     }
 
-    fn serialize_map(self, len: Option<usize>) -> Result<Self, Unfit> {
+    fn serialize_map(self, len: Option<usize>) -> Result<Self, HashError> {
         self.serialize_seq(len)
     }
 
     #[inline]
-    fn serialize_struct(self, _: &'static str, _: usize) -> Result<Self, Unfit> {
+    fn serialize_struct(self, _: &'static str, _: usize) -> Result<Self, HashError> {
         Ok(self)
     }
 
@@ -245,8 +245,8 @@ impl Serializer for &mut Words {
         variant: u32,
         _: &'static str,
         _: usize,
-    ) -> Result<Self, Unfit> {
-        self.word(variant.into());
+    ) -> Result<Self, HashError> {
+        self.write_u64(variant.into());
         Ok(self)
     }
 
@@ -257,24 +257,24 @@ impl Serializer for &mut Words {
 }
 
 /// Containers are hashed as their elements, in order.
-macro_rules! parts {
-    ($($holder:ident: $method:ident $(, $name:ty)?);* $(;)?) => {
+macro_rules! impl_compound {
+    ($($compound:ident: $method:ident $(, $name:ty)?);* $(;)?) => {
         $(
-            impl ser::$holder for &mut Words {
+            impl ser::$compound for &mut Hasher {
                 type Ok = ();
-                type Error = Unfit;
+                type Error = HashError;
 
                 #[inline]
                 fn $method<T: Serialize + ?Sized>(
                     &mut self,
                     $(_: $name,)?
                     value: &T,
-                ) -> Result<(), Unfit> {
+                ) -> Result<(), HashError> {
                     value.serialize(&mut **self)
                 }
 
                 #[inline]
-                fn end(self) -> Result<(), Unfit> {
+                fn end(self) -> Result<(), HashError> {
                     Ok(())
                 }
             }
@@ -282,7 +282,7 @@ macro_rules! parts {
     };
 }
 
-parts! {
+impl_compound! {
     SerializeSeq: serialize_element;
     SerializeTuple: serialize_element;
     SerializeTupleStruct: serialize_field;
@@ -291,19 +291,19 @@ parts! {
     SerializeStructVariant: serialize_field, &'static str;
 }
 
-impl ser::SerializeMap for &mut Words {
+impl ser::SerializeMap for &mut Hasher {
     type Ok = ();
-    type Error = Unfit;
+    type Error = HashError;
 
-    fn serialize_key<T: Serialize + ?Sized>(&mut self, key: &T) -> Result<(), Unfit> {
+    fn serialize_key<T: Serialize + ?Sized>(&mut self, key: &T) -> Result<(), HashError> {
         key.serialize(&mut **self)
     }
 
-    fn serialize_value<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), Unfit> {
+    fn serialize_value<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), HashError> {
         value.serialize(&mut **self)
     }
 
-    fn end(self) -> Result<(), Unfit> {
+    fn end(self) -> Result<(), HashError> {
         Ok(())
     }
 }
@@ -326,36 +326,36 @@ mod tests {
     #[test]
     fn distinct_values_have_distinct_hashes() {
         let hashes = [
-            of(&Shape::Empty),
-            of(&Shape::One(0)),
-            of(&Shape::One(1)),
-            of(&Shape::Two(0, 1)),
-            of(&Shape::Two(1, 0)),
-            of(&Shape::Named { a: 0, b: None }),
-            of(&Shape::Named { a: 0, b: Some(0) }),
-            of(&Shape::Named { a: 1, b: None }),
-            of(&(vec![1_u64], vec![2_u64, 3])),
-            of(&(vec![1_u64, 2], vec![3_u64])),
-            of("eight by"),
-            of("eight byt"),
-            of("eight byt\0"),
-            of(&BTreeMap::from([(1_u64, 2_u64)])),
-            of(&BTreeMap::from([(2_u64, 1_u64)])),
-            of(&-1_i8),
+            hash(&Shape::Empty),
+            hash(&Shape::One(0)),
+            hash(&Shape::One(1)),
+            hash(&Shape::Two(0, 1)),
+            hash(&Shape::Two(1, 0)),
+            hash(&Shape::Named { a: 0, b: None }),
+            hash(&Shape::Named { a: 0, b: Some(0) }),
+            hash(&Shape::Named { a: 1, b: None }),
+            hash(&(vec![1_u64], vec![2_u64, 3])),
+            hash(&(vec![1_u64, 2], vec![3_u64])),
+            hash("eight by"),
+            hash("eight byt"),
+            hash("eight byt\0"),
+            hash(&BTreeMap::from([(1_u64, 2_u64)])),
+            hash(&BTreeMap::from([(2_u64, 1_u64)])),
+            hash(&-1_i8),
         ];
-        let different: BTreeSet<u64> = hashes.into_iter().collect();
-        assert_eq!(different.len(), hashes.len());
+        let distinct: BTreeSet<u64> = hashes.into_iter().collect();
+        assert_eq!(distinct.len(), hashes.len());
     }
 
     #[test]
     fn every_input_bit_affects_the_hash() {
         let numbers = [0_u64; 32];
-        let mut seen = BTreeSet::from([of(&numbers)]);
-        for place in 0..numbers.len() {
+        let mut seen = BTreeSet::from([hash(&numbers)]);
+        for index in 0..numbers.len() {
             for bit in 0..64 {
                 let mut changed = numbers;
-                changed[place] ^= 1 << bit;
-                assert!(seen.insert(of(&changed)), "{place} {bit}");
+                changed[index] ^= 1 << bit;
+                assert!(seen.insert(hash(&changed)), "{index} {bit}");
             }
         }
     }
@@ -363,13 +363,13 @@ mod tests {
     #[test]
     fn hashes_are_stable_across_builds() {
         let value = (StoreId::new(3), RegionId::new(7), "word", Some(-5_i32));
-        assert_eq!(of(&value), 2_507_742_605_173_006_985);
+        assert_eq!(hash(&value), 2_507_742_605_173_006_985);
         assert_ne!(chain(1, &value), chain(2, &value));
     }
 
     #[test]
     fn floats_are_rejected() {
-        let refused = 0.5_f64.serialize(&mut Words(0));
-        assert!(refused.is_err());
+        let result = 0.5_f64.serialize(&mut Hasher(0));
+        assert!(result.is_err());
     }
 }

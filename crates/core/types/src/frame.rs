@@ -8,11 +8,11 @@ use serde::{Deserialize, Serialize};
 use crate::{
     action::{Action, CrashMoment, OperationId},
     admin::AdminOperation,
-    event::{EventId, MadeBy},
+    event::{EventId, OutputId},
     id::{Cycle, Incarnation, PeerId, RegionId, StoreId},
     io::Stop,
     joint::JointVoters,
-    link::OwnLink,
+    link::LinkOverride,
     raft::{EntryBrief, LogIndex, LogPosition, MessageKind, Role, Term},
     settings::Settings,
     store::{Command, CommandResult, Region, ReplyError},
@@ -37,43 +37,48 @@ pub struct Frame {
     /// All regions, in key order.
     pub regions: Vec<RegionFrame>,
     /// The scheduler's process state, or `None` if the cluster has no scheduler.
-    pub scheduler: Option<Life>,
+    pub scheduler: Option<ProcessStatus>,
     /// The stores, sorted by ID. Their Raft state refers to the displayed region.
     pub stores: Vec<StoreFrame>,
     /// The in-flight messages, sorted by ID.
     pub messages: Vec<MessageFrame>,
-    /// Messages that were lost in the last [`LOST_SHOWN_US`] of virtual time.
+    /// Messages that were lost in the last [`LOST_RETENTION_US`] of virtual time.
     pub lost: Vec<LostMessage>,
     /// The groups of a partition; empty if there is none.
     pub cut: Vec<Vec<StoreId>>,
     /// The blocked links, as (sender, receiver) pairs.
     pub blocked: Vec<(StoreId, StoreId)>,
     /// The links that override the cluster settings.
-    pub links: Vec<OwnLink>,
-    /// The newest operations, oldest first; at most [`OPERATIONS_SHOWN`].
+    pub links: Vec<LinkOverride>,
+    /// The newest operations, oldest first; at most [`MAX_FRAME_OPERATIONS`].
     pub operations: Vec<OperationFrame>,
-    /// The log positions of the most recent operations, oldest first; at most [`OPERATIONS_SHOWN`].
+    /// The log positions of the most recent operations, oldest first; at most
+    /// [`MAX_FRAME_OPERATIONS`].
     pub logged: Vec<LoggedOperation>,
     /// All pending administrative requests and the most recent finished ones, oldest first.
     pub admin: Vec<AdminOperation>,
     pub load: LoadFrame,
-    /// The facts since the previous frame, oldest first; at most [`FACTS_SHOWN`].
+    /// The facts since the previous frame, oldest first; at most [`MAX_FRAME_FACTS`].
     pub facts: Vec<FactFrame>,
     /// The number of facts since the previous frame that did not fit into `facts`.
     pub facts_skipped: u64,
     /// The checkers' verdicts so far. The conductor's caller fills in `history`.
     pub checks: Checks,
     /// The most recent messages delivered since the previous frame, in arrival order; at most
-    /// [`ARRIVED_SHOWN`]. Many messages are sent and delivered between two frames.
+    /// [`MAX_FRAME_ARRIVALS`]. Many messages are sent and delivered between two frames.
     pub arrived: Vec<MessageFrame>,
 }
 
 /// How long a lost message remains in frames, in microseconds of virtual time.
-pub const LOST_SHOWN_US: u64 = 400_000;
-pub const ARRIVED_SHOWN: usize = 256;
-pub const OPERATIONS_SHOWN: usize = 64;
-pub const FACTS_SHOWN: usize = 256;
-pub const ENTRIES_SHOWN: usize = 32;
+pub const LOST_RETENTION_US: u64 = 400_000;
+/// The maximum length of [`Frame::arrived`].
+pub const MAX_FRAME_ARRIVALS: usize = 256;
+/// The maximum length of [`Frame::operations`] and [`Frame::logged`].
+pub const MAX_FRAME_OPERATIONS: usize = 64;
+/// The maximum length of [`Frame::facts`].
+pub const MAX_FRAME_FACTS: usize = 256;
+/// The maximum length of [`StoreFrame::entries`].
+pub const MAX_FRAME_ENTRIES: usize = 32;
 
 /// How fast virtual time passes. The conductor has no real clock, so its caller fills this in.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
@@ -81,20 +86,20 @@ pub struct Pace {
     /// `false` while the cluster is paused.
     pub running: bool,
     /// The requested speed, in thousandths of real time, from 10 to 10,000.
-    pub asked_permille: u32,
+    pub requested_permille: u32,
     /// The speed achieved over the last second, in thousandths of real time.
-    pub reached_permille: u32,
+    pub actual_permille: u32,
     /// Real milliseconds since the conductor started.
     pub real_ms: u64,
     /// The host operation, such as a disk write, that is blocking virtual time.
-    pub held_by: Option<Owed>,
+    pub held_by: Option<PendingIo>,
 }
 
 /// A host operation that must complete before virtual time can advance.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum Owed {
+pub enum PendingIo {
     /// A store's response to an envelope.
-    Answer { store: StoreId },
+    Output { store: StoreId },
     /// A store's disk write.
     Disk { store: StoreId, cycle: Cycle },
     /// A store loading its disk at startup.
@@ -103,7 +108,7 @@ pub enum Owed {
 
 /// The state of a store's process.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Life {
+pub enum ProcessStatus {
     /// Waiting for the previous process to exit, or loading the disk.
     Starting,
     Up,
@@ -139,7 +144,7 @@ pub struct RegionFrame {
 pub struct StoreFrame {
     pub id: StoreId,
     /// While the store is down, the fields below show its last known state.
-    pub life: Life,
+    pub life: ProcessStatus,
     pub incarnation: Incarnation,
     /// The name of the injected bug, or `None` for the correct rules.
     pub rules: Option<String>,
@@ -170,7 +175,7 @@ pub struct StoreFrame {
     pub applied: LogIndex,
     /// The persisted applied index.
     pub flushed: LogIndex,
-    /// The newest log entries, oldest first; at most [`ENTRIES_SHOWN`].
+    /// The newest log entries, oldest first; at most [`MAX_FRAME_ENTRIES`].
     pub entries: Vec<EntryBrief>,
     /// The election timer's start time and deadline, or `None` if it is not running.
     pub timer: Option<(VirtualTime, VirtualTime)>,
@@ -205,7 +210,7 @@ pub struct Members {
 /// An in-flight message from the conductor's queue.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MessageFrame {
-    pub id: MadeBy,
+    pub id: OutputId,
     pub from: StoreId,
     pub to: StoreId,
     pub region: RegionId,
@@ -225,14 +230,14 @@ pub struct MessageFrame {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Held {
     pub since: VirtualTime,
-    pub by: Holder,
+    pub by: HoldReason,
 }
 
 /// Why a message is held.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Holder {
+pub enum HoldReason {
     /// Held by the user.
-    Hand,
+    User,
     /// Queued on a clogged link.
     Link,
 }
@@ -269,18 +274,18 @@ pub enum LossReason {
     /// The network is partitioned, or the link is blocked.
     Cut,
     /// Random packet loss on the link.
-    Chance,
+    Random,
     /// The receiver is down.
     Down,
     /// The link's queue overflowed.
     Full,
     /// Dropped by the user.
-    Hand,
+    User,
 }
 
 /// A fact or an action, as shown in *Why?* explanations and on the timeline.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Happening {
+pub enum TimelineItem {
     Fact(Box<FactFrame>),
     Act {
         at: VirtualTime,

@@ -53,7 +53,7 @@ macro_rules! number {
                 self.0
             }
 
-            /// Returns `self + 1`.
+            /// Returns `self + 1`. Panics if that exceeds [`MAX_SAFE`](crate::id::MAX_SAFE).
             #[must_use]
             pub const fn next(self) -> Self {
                 Self::new(self.0 + 1)
@@ -65,6 +65,7 @@ macro_rules! number {
                 Self(self.0.saturating_sub(1))
             }
 
+            /// Returns `self + more`. Panics if the sum exceeds [`MAX_SAFE`](crate::id::MAX_SAFE).
             #[must_use]
             pub const fn plus(self, more: u64) -> Self {
                 Self::new(self.0 + more)

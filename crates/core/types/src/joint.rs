@@ -19,10 +19,10 @@ pub struct JointVoters {
 impl JointVoters {
     /// Returns `None` unless `members` is a joint configuration.
     #[must_use]
-    pub fn of(members: &ConfState, region: &Region) -> Option<Self> {
+    pub fn new(members: &ConfState, region: &Region) -> Option<Self> {
         let stores = |peers: &[PeerId]| {
-            let on = |peer: &PeerId| region.peer(*peer).map(|peer| peer.store);
-            let stores: SortedSet<StoreId> = peers.iter().filter_map(on).collect();
+            let store_of = |peer: &PeerId| region.peer(*peer).map(|peer| peer.store);
+            let stores: SortedSet<StoreId> = peers.iter().filter_map(store_of).collect();
             stores.into_iter().collect()
         };
         members.is_joint().then(|| Self {

@@ -54,7 +54,7 @@ pub struct LinkPlan {
 
 /// A link that overrides the cluster settings.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct OwnLink {
+pub struct LinkOverride {
     pub from: StoreId,
     pub to: StoreId,
     pub plan: LinkPlan,
@@ -63,7 +63,7 @@ pub struct OwnLink {
 impl LinkPlan {
     /// Returns the default link properties defined by `settings`.
     #[must_use]
-    pub fn of(settings: &Settings) -> Self {
+    pub fn from_settings(settings: &Settings) -> Self {
         Self {
             latency_ms_min: settings.latency_ms_min,
             latency_ms_max: settings.latency_ms_max,
@@ -107,9 +107,9 @@ mod tests {
 
     #[test]
     fn validate_uses_setting_ranges() {
-        let plan = LinkPlan::of(&Settings::default());
+        let plan = LinkPlan::from_settings(&Settings::default());
         assert_eq!(plan.validate(), Ok(()));
-        let spoil: [fn(&mut LinkPlan); 7] = [
+        let mutations: [fn(&mut LinkPlan); 7] = [
             |plan| plan.latency_ms_min = 0,
             |plan| plan.latency_ms_min = plan.latency_ms_max + 1,
             |plan| plan.latency_ms_max = u64::MAX,
@@ -118,10 +118,10 @@ mod tests {
             |plan| plan.reorder_permille = 1_001,
             |plan| plan.bytes_per_ms = u64::MAX,
         ];
-        for (nth, spoil) in spoil.iter().enumerate() {
-            let mut spoilt = plan;
-            spoil(&mut spoilt);
-            assert!(spoilt.validate().is_err(), "{nth}");
+        for (nth, invalidate) in mutations.iter().enumerate() {
+            let mut invalid = plan;
+            invalidate(&mut invalid);
+            assert!(invalid.validate().is_err(), "{nth}");
         }
     }
 
@@ -135,7 +135,7 @@ mod tests {
         ] {
             assert_eq!(settings.set(name, text), Ok(()), "{name}");
         }
-        let plan = LinkPlan::of(&settings);
+        let plan = LinkPlan::from_settings(&settings);
         assert_eq!(plan.latency_shape, LatencyShape::LongTail);
         assert_eq!((plan.bytes_per_ms, plan.loss_permille), (7, 8));
     }

@@ -51,7 +51,7 @@ pub const PERMISSIONS: [(&str, Permission); 13] = [
 ];
 
 /// The valid names in `allow`, for error messages.
-pub const WORDS: &str = "none, crash, restart, pause, partition, client, campaign, transfer, \
+pub const VALID_NAMES: &str = "none, crash, restart, pause, partition, client, campaign, transfer, \
     messages, regions, disks, stores, settings, bugs";
 
 /// The value of `allow` that permits no action.
@@ -61,13 +61,14 @@ impl Permission {
     /// Parses an `allow` value: space-separated names, or [`NONE`]. Returns `None` if the list is
     /// empty or contains an unknown name.
     #[must_use]
-    pub fn read_all(text: &str) -> Option<Vec<Self>> {
+    pub fn parse_list(text: &str) -> Option<Vec<Self>> {
         if text == NONE {
             return Some(Vec::new());
         }
-        let named = |name| PERMISSIONS.iter().find(|(known, _)| *known == name);
-        let all = text.split_whitespace().map(|name| Some(named(name)?.1));
-        all.collect::<Option<Vec<Self>>>()
-            .filter(|all| !all.is_empty())
+        let find = |name| PERMISSIONS.iter().find(|(known, _)| *known == name);
+        let permissions = text.split_whitespace().map(|name| Some(find(name)?.1));
+        permissions
+            .collect::<Option<Vec<Self>>>()
+            .filter(|permissions| !permissions.is_empty())
     }
 }

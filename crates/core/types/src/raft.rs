@@ -92,6 +92,7 @@ pub struct HardState {
     pub commit: LogIndex,
 }
 
+/// The role of a peer in its current term (paper, section 5.1).
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize,
 )]
@@ -168,6 +169,7 @@ pub struct Dialect {
 impl Preset {
     pub const ALL: [Self; 3] = [Self::TinyKv, Self::Mit6824, Self::Etcd];
 
+    /// The options that this preset selects. Settings can override each of them.
     #[must_use]
     pub const fn dialect(self) -> Dialect {
         let is_mit = matches!(self, Self::Mit6824);

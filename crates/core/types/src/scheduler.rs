@@ -158,6 +158,7 @@ pub enum FromScheduler {
     PeerIds { change: VoterChange, first: PeerId },
 }
 
+/// One step of an operator, executed by the region's leader.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum OperatorStep {
     /// Adds a new peer as a voter.
@@ -341,7 +342,7 @@ pub struct StoreStatus {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum OperatorReason {
     /// The user requested it.
-    ByHand,
+    Manual,
     /// Some stores have much more data than others.
     BalanceRegion,
     /// Some stores lead many more regions than others.
@@ -365,13 +366,13 @@ pub enum OperatorEnd {
     Finished,
     TimedOut,
     /// The store that should get a replica or the leadership is disconnected.
-    OutOfReach,
+    Unreachable,
     /// A concurrent change modified the region's membership.
-    Overtaken,
+    Superseded,
     /// The region no longer exists: other regions cover its range.
     RegionGone,
     /// The user canceled the operator or made another request for the region.
-    CalledOff,
+    Canceled,
 }
 
 /// An operator: a sequence of steps that changes one region.

@@ -44,6 +44,7 @@ macro_rules! settings {
             }
         }
 
+        /// All settings, in the order of the fields of [`Settings`].
         pub const TABLE: &[SettingSpec] = &[$(SettingSpec {
             name: stringify!($name),
             scope: Scope::$scope,
@@ -167,7 +168,7 @@ impl SettingSpec {
     /// # Errors
     ///
     /// Returns [`SettingError::Unknown`] if there is no such setting.
-    pub fn named(name: &str) -> Result<&'static Self, SettingError> {
+    pub fn by_name(name: &str) -> Result<&'static Self, SettingError> {
         let unknown = || SettingError::Unknown {
             name: name.to_owned(),
         };
@@ -181,11 +182,13 @@ impl SettingSpec {
         self.domain.unit
     }
 
+    /// The smallest valid value, inclusive.
     #[must_use]
     pub const fn min(&self) -> u64 {
         self.domain.min
     }
 
+    /// The largest valid value, inclusive.
     #[must_use]
     pub const fn max(&self) -> u64 {
         self.domain.max
@@ -256,7 +259,7 @@ impl SettingSpec {
 
     /// Formats `value` for forms and links, as an option name or a number.
     #[must_use]
-    pub fn text(&self, value: u64) -> String {
+    pub fn format(&self, value: u64) -> String {
         let mut choices = (0..).zip(self.names());
         match choices.find(|(choice, _)| *choice == value) {
             Some((_, name)) => (*name).to_owned(),
@@ -303,7 +306,7 @@ impl Settings {
     /// The value of a setting; `None` if there is no such setting.
     #[must_use]
     pub fn get(&self, name: &str) -> Option<u64> {
-        let spec = SettingSpec::named(name).ok()?;
+        let spec = SettingSpec::by_name(name).ok()?;
         Some(spec.get(self))
     }
 
@@ -314,7 +317,7 @@ impl Settings {
     ///
     /// [`SettingError`] if the name, the text or the value is invalid.
     pub fn set(&mut self, name: &str, text: &str) -> Result<(), SettingError> {
-        let spec = SettingSpec::named(name)?;
+        let spec = SettingSpec::by_name(name)?;
         let value = spec.parse(text)?;
         let mut changed = *self;
         spec.set(&mut changed, value)?;
@@ -339,9 +342,9 @@ impl Settings {
             // A leader must send a heartbeat within the shortest election timeout.
             ("heartbeat_ticks", "election_ticks", 1),
         ];
-        for (smaller, larger, apart) in ordered {
-            let is_off = larger == "region_max_bytes" && self.region_max_bytes == 0;
-            if !is_off && self.get(smaller).map(|value| value + apart) > self.get(larger) {
+        for (smaller, larger, min_gap) in ordered {
+            let is_disabled = larger == "region_max_bytes" && self.region_max_bytes == 0;
+            if !is_disabled && self.get(smaller).map(|value| value + min_gap) > self.get(larger) {
                 let (smaller, larger) = (smaller.to_owned(), larger.to_owned());
                 return Err(SettingError::Order { smaller, larger });
             }
@@ -371,6 +374,7 @@ impl Settings {
         self.sessions.or(self.preset == Preset::Mit6824)
     }
 
+    /// The stores' options. Without a scheduler, automatic splits and store heartbeats are off.
     #[must_use]
     pub fn store_options(&self) -> StoreOptions {
         let ticks = |value: u64| u32::try_from(value).unwrap_or(u32::MAX);
@@ -406,7 +410,7 @@ impl Settings {
     #[must_use]
     pub fn scheduler_options(&self) -> SchedulerOptions {
         let defaults = SchedulerOptions::default();
-        let wait_us = |ticks: u64| (ClockRate::DRIFT_MAX + 1) * ticks * self.tick_ms * US_PER_MS;
+        let wait_us = |ticks: u64| (ClockRate::MAX_DRIFT + 1) * ticks * self.tick_ms * US_PER_MS;
         let store_us = wait_us(self.store_heartbeat_ticks);
         let region_us = wait_us(self.region_heartbeat_ticks);
         SchedulerOptions {
@@ -471,8 +475,8 @@ mod tests {
                 assert_eq!(settings.preset, preset);
                 assert_eq!(settings.store_options().dialect, preset.dialect());
             }
-            let spec = SettingSpec::named("preset").expect("a row of the table");
-            assert_eq!(spec.text(number), preset.name());
+            let spec = SettingSpec::by_name("preset").expect("unknown setting");
+            assert_eq!(spec.format(number), preset.name());
         }
     }
 
@@ -532,13 +536,19 @@ mod tests {
                 ("preset", field(&preset.dialect())),
             ] {
                 let mut settings = Settings::default();
-                settings.set("preset", preset.name()).expect("a preset");
-                settings.set(name, text).expect("a choice");
+                settings
+                    .set("preset", preset.name())
+                    .expect("invalid preset");
+                settings.set(name, text).expect("invalid choice");
                 assert_eq!(field(&settings.dialect()), expected, "{name}={text}");
                 let others = fields.iter().filter(|(other, _)| *other != name);
                 for (other, field) in others {
-                    let (own, plain) = (settings.dialect(), preset.dialect());
-                    assert_eq!(field(&own), field(&plain), "{other} beside {name}={text}");
+                    let (actual, default) = (settings.dialect(), preset.dialect());
+                    assert_eq!(
+                        field(&actual),
+                        field(&default),
+                        "{other} changed by {name}={text}"
+                    );
                 }
             }
         }
@@ -546,13 +556,13 @@ mod tests {
 
     #[test]
     fn sessions_follow_preset_unless_overridden() {
-        let has = |preset: &str, sessions: &str| {
+        let has_sessions = |preset: &str, sessions: &str| {
             let mut settings = Settings::default();
-            settings.set("preset", preset).expect("a preset");
-            settings.set("sessions", sessions).expect("a choice");
+            settings.set("preset", preset).expect("invalid preset");
+            settings.set("sessions", sessions).expect("invalid choice");
             settings.has_sessions()
         };
-        assert!(has("mit6824", "preset") && has("tinykv", "on"));
-        assert!(!has("tinykv", "preset") && !has("mit6824", "off"));
+        assert!(has_sessions("mit6824", "preset") && has_sessions("tinykv", "on"));
+        assert!(!has_sessions("tinykv", "preset") && !has_sessions("mit6824", "off"));
     }
 }

@@ -6,7 +6,7 @@
 use std::cmp::Ordering;
 
 /// Lists up to this length use insertion sort, as in the standard library.
-const SHORT: usize = 20;
+const MAX_INSERTION_SORT_LEN: usize = 20;
 
 /// Sorts in ascending order.
 pub fn ascending<T: Ord>(list: &mut [T]) {
@@ -20,8 +20,8 @@ pub fn by_key<T, K: Ord>(list: &mut [T], key: impl Fn(&T) -> K) {
 
 /// Sorts by `compare`, which must be a total order.
 pub fn by<T>(list: &mut [T], compare: impl Fn(&T, &T) -> Ordering) {
-    if list.len() > SHORT {
-        for (a, b) in swaps(list.len(), &|a, b| compare(&list[a], &list[b])) {
+    if list.len() > MAX_INSERTION_SORT_LEN {
+        for (a, b) in sorting_swaps(list.len(), &|a, b| compare(&list[a], &list[b])) {
             list.swap(a, b);
         }
         return;
@@ -36,20 +36,20 @@ pub fn by<T>(list: &mut [T], compare: impl Fn(&T, &T) -> Ordering) {
 }
 
 /// Returns the sequence of swaps that sorts a list.
-fn swaps(length: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<(usize, usize)> {
+fn sorting_swaps(length: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<(usize, usize)> {
     let mut sources: Vec<usize> = (0..length).collect();
     sources.sort_by(|a, b| compare(*a, *b));
     let mut swaps = Vec::new();
     for first in 0..length {
         // Follow the permutation cycle from `first`. Each swap puts one element in its final place.
-        let mut place = first;
+        let mut position = first;
         loop {
-            let source = std::mem::replace(&mut sources[place], place);
+            let source = std::mem::replace(&mut sources[position], position);
             if source == first {
                 break;
             }
-            swaps.push((place, source));
-            place = source;
+            swaps.push((position, source));
+            position = source;
         }
     }
     swaps
@@ -60,11 +60,12 @@ mod tests {
     #[test]
     fn sort_matches_std_for_short_and_long_lists() {
         for (length, step) in (0..70).flat_map(|length| [(length, 1), (length, 37), (length, 58)]) {
-            let mut ours: Vec<(u32, u32)> = (0..length).map(|nth| (nth, nth * step % 11)).collect();
-            let mut theirs = ours.clone();
-            super::by_key(&mut ours, |(_, key)| *key);
-            theirs.sort_by_key(|(_, key)| *key);
-            assert_eq!(ours, theirs);
+            let mut actual: Vec<(u32, u32)> =
+                (0..length).map(|nth| (nth, nth * step % 11)).collect();
+            let mut expected = actual.clone();
+            super::by_key(&mut actual, |(_, key)| *key);
+            expected.sort_by_key(|(_, key)| *key);
+            assert_eq!(actual, expected);
         }
     }
 }

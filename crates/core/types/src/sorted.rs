@@ -106,13 +106,13 @@ impl<K, V> SortedMap<K, V> {
         (!self.is_empty()).then(|| self.0.remove(0))
     }
 
-    /// Removes the entries for which `is_taken` is true.
+    /// Removes the entries for which `predicate` is true.
     pub fn extract_if(
         &mut self,
-        mut is_taken: impl FnMut(&K, &mut V) -> bool,
+        mut predicate: impl FnMut(&K, &mut V) -> bool,
     ) -> impl Iterator<Item = (K, V)> {
         self.0
-            .extract_if(.., move |(key, value)| is_taken(key, value))
+            .extract_if(.., move |(key, value)| predicate(key, value))
     }
 
     /// Keeps only the entries for which `keep` is true.
@@ -304,7 +304,7 @@ impl<K: Ord + Borrow<Q>, Q: Ord + ?Sized, V> Index<&Q> for SortedMap<K, V> {
     type Output = V;
 
     fn index(&self, key: &Q) -> &V {
-        self.get(key).expect("the key has a value")
+        self.get(key).expect("key not found")
     }
 }
 
@@ -316,13 +316,13 @@ impl<K: Serialize, V: Serialize> Serialize for SortedMap<K, V> {
 
 impl<'de, K: Deserialize<'de> + Ord, V: Deserialize<'de>> Deserialize<'de> for SortedMap<K, V> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_map(Entries(PhantomData))
+        deserializer.deserialize_map(MapVisitor(PhantomData))
     }
 }
 
-struct Entries<K, V>(PhantomData<(K, V)>);
+struct MapVisitor<K, V>(PhantomData<(K, V)>);
 
-impl<'de, K: Deserialize<'de> + Ord, V: Deserialize<'de>> Visitor<'de> for Entries<K, V> {
+impl<'de, K: Deserialize<'de> + Ord, V: Deserialize<'de>> Visitor<'de> for MapVisitor<K, V> {
     type Value = SortedMap<K, V>;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -402,20 +402,20 @@ impl<K: Ord> SortedSet<K> {
 
     /// Adds an element. Returns `true` if it was not already present.
     pub fn insert(&mut self, key: K) -> bool {
-        let place = self.0.binary_search(&key);
-        if let Err(at) = place {
+        let position = self.0.binary_search(&key);
+        if let Err(at) = position {
             self.0.insert(at, key);
         }
-        place.is_err()
+        position.is_err()
     }
 
     /// Removes an element. Returns `true` if it was present.
     pub fn remove(&mut self, key: &K) -> bool {
-        let place = self.0.binary_search(key);
-        if let Ok(at) = place {
+        let position = self.0.binary_search(key);
+        if let Ok(at) = position {
             self.0.remove(at);
         }
-        place.is_ok()
+        position.is_ok()
     }
 }
 

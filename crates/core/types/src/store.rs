@@ -179,7 +179,7 @@ pub enum Command {
     /// are in the same region. As in TinyKV, cross-region transactions are the client's
     /// responsibility.
     Batch {
-        /// Between 1 and [`BATCH_CHANGES_MAX`](crate::action::BATCH_CHANGES_MAX) changes. If a key
+        /// Between 1 and [`MAX_BATCH_CHANGES`](crate::action::MAX_BATCH_CHANGES) changes. If a key
         /// occurs more than once, the last change wins.
         changes: Vec<Change>,
     },
@@ -504,7 +504,7 @@ pub enum ReplyError {
         /// The sequence number of the last executed operation.
         seq: u64,
     },
-    /// The value would grow beyond [`VALUE_BYTES_MAX`](crate::action::VALUE_BYTES_MAX).
+    /// The value would grow beyond [`MAX_VALUE_BYTES`](crate::action::MAX_VALUE_BYTES).
     #[error("the value would be {bytes} bytes long; the limit is {limit}")]
     ValueTooLong { bytes: u64, limit: u64 },
 }

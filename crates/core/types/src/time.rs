@@ -20,37 +20,37 @@ number! {
 /// Microseconds in a millisecond.
 pub const US_PER_MS: u64 = 1_000;
 
-/// The speed of a store's clock as an exact ratio: the clock advances by `ahead` for every `of`
+/// The speed of a store's clock as an exact ratio: the clock advances by `numer` for every `denom`
 /// units of virtual time. For example, 11/10 is a clock that runs 10% fast.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClockRate {
-    pub ahead: u32,
-    pub of: u32,
+    pub numer: u32,
+    pub denom: u32,
 }
 
 impl ClockRate {
     /// A clock without drift.
-    pub const TRUE: Self = Self { ahead: 1, of: 1 };
+    pub const NORMAL: Self = Self { numer: 1, denom: 1 };
     /// The slowest allowed clock.
-    pub const HALF: Self = Self { ahead: 1, of: 2 };
+    pub const HALF: Self = Self { numer: 1, denom: 2 };
     /// The fastest allowed clock.
-    pub const DOUBLE: Self = Self { ahead: 2, of: 1 };
+    pub const DOUBLE: Self = Self { numer: 2, denom: 1 };
     /// The ratio of the fastest to the slowest clock rate. A timeout that depends on another node's
     /// timer must be at least this many times as long as that timer.
-    pub const DRIFT_MAX: u64 = 4;
+    pub const MAX_DRIFT: u64 = 4;
     /// The maximum value of either field.
-    pub const PART_MAX: u32 = 1_000_000;
+    pub const MAX_PART: u32 = 1_000_000;
 
-    /// Whether both fields are between 1 and [`ClockRate::PART_MAX`], and the rate is between 0.5
+    /// Whether both fields are between 1 and [`ClockRate::MAX_PART`], and the rate is between 0.5
     /// and 2.
     #[must_use]
     pub const fn is_valid(self) -> bool {
-        self.ahead >= 1
-            && self.of >= 1
-            && self.ahead <= Self::PART_MAX
-            && self.of <= Self::PART_MAX
-            && self.ahead <= 2 * self.of
-            && self.of <= 2 * self.ahead
+        self.numer >= 1
+            && self.denom >= 1
+            && self.numer <= Self::MAX_PART
+            && self.denom <= Self::MAX_PART
+            && self.numer <= 2 * self.denom
+            && self.denom <= 2 * self.numer
     }
 }
 
@@ -59,7 +59,7 @@ impl ClockRate {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StoreClock {
     since: VirtualTime,
-    stood: StoreTime,
+    reading: StoreTime,
     rate: ClockRate,
 }
 
@@ -67,8 +67,8 @@ impl Default for StoreClock {
     fn default() -> Self {
         Self {
             since: VirtualTime::ZERO,
-            stood: StoreTime::ZERO,
-            rate: ClockRate::TRUE,
+            reading: StoreTime::ZERO,
+            rate: ClockRate::NORMAL,
         }
     }
 }
@@ -81,44 +81,46 @@ impl StoreClock {
 
     /// The larger of its two stored instants, in microseconds. Used to validate saved clocks.
     #[must_use]
-    pub fn latest(&self) -> u64 {
-        self.since.get().max(self.stood.get())
+    pub fn max_timestamp_us(&self) -> u64 {
+        self.since.get().max(self.reading.get())
     }
 
     /// The clock's reading at `now`, which must not be before the last change of rate.
     #[must_use]
     pub fn at(&self, now: VirtualTime) -> StoreTime {
-        let passed = now.get().saturating_sub(self.since.get());
-        StoreTime::new(self.stood.get() + scaled(passed, self.rate.ahead, self.rate.of, false))
+        let elapsed = now.get().saturating_sub(self.since.get());
+        StoreTime::new(self.reading.get() + scale(elapsed, self.rate.numer, self.rate.denom, false))
     }
 
     /// The earliest virtual time at which the clock reads at least `at`, assuming a constant rate.
     #[must_use]
-    pub fn shows(&self, at: StoreTime) -> VirtualTime {
-        let left = at.get().saturating_sub(self.stood.get());
-        VirtualTime::new(self.since.get() + scaled(left, self.rate.of, self.rate.ahead, true))
+    pub fn virtual_time_at(&self, at: StoreTime) -> VirtualTime {
+        let remaining = at.get().saturating_sub(self.reading.get());
+        VirtualTime::new(
+            self.since.get() + scale(remaining, self.rate.denom, self.rate.numer, true),
+        )
     }
 
     /// Changes the rate, effective from `now`.
     pub fn set_rate(&mut self, rate: ClockRate, now: VirtualTime) {
         *self = Self {
             since: now,
-            stood: self.at(now),
+            reading: self.at(now),
             rate,
         };
     }
 }
 
-/// Computes `us * times / of`, rounding up if `up` is set and saturating at `u64::MAX`.
-fn scaled(us: u64, times: u32, of: u32, up: bool) -> u64 {
-    if times == of {
+/// Computes `us * numer / denom`, rounding up if `round_up` is set and saturating at `u64::MAX`.
+fn scale(us: u64, numer: u32, denom: u32, round_up: bool) -> u64 {
+    if numer == denom {
         return us;
     }
-    let (product, of) = (u128::from(us) * u128::from(times), u128::from(of.max(1)));
-    let quotient = if up {
-        product.div_ceil(of)
+    let (product, denom) = (u128::from(us) * u128::from(numer), u128::from(denom.max(1)));
+    let quotient = if round_up {
+        product.div_ceil(denom)
     } else {
-        product / of
+        product / denom
     };
     u64::try_from(quotient).unwrap_or(u64::MAX)
 }
@@ -130,28 +132,30 @@ mod tests {
     #[test]
     fn drifting_clock_is_continuous_and_invertible() {
         let mut clock = StoreClock::default();
-        let rate = |ahead, of| ClockRate { ahead, of };
+        let rate = |numer, denom| ClockRate { numer, denom };
         clock.set_rate(rate(11, 10), VirtualTime::new(1_000));
         assert_eq!(clock.at(VirtualTime::new(1_000)).get(), 1_000);
         assert_eq!(clock.at(VirtualTime::new(2_000)).get(), 2_100);
         clock.set_rate(rate(1, 2), VirtualTime::new(2_000));
         assert_eq!(clock.at(VirtualTime::new(2_001)).get(), 2_100);
         assert_eq!(clock.at(VirtualTime::new(2_002)).get(), 2_101);
-        for shown in 2_100..2_200 {
-            let at = clock.shows(StoreTime::new(shown));
-            assert!(clock.at(at).get() >= shown);
+        for target in 2_100..2_200 {
+            let at = clock.virtual_time_at(StoreTime::new(target));
+            assert!(clock.at(at).get() >= target);
             let before = VirtualTime::new(at.get() - 1);
-            assert!(at.get() == 2_000 || clock.at(before).get() < shown);
+            assert!(at.get() == 2_000 || clock.at(before).get() < target);
         }
     }
 
     #[test]
     fn rates_outside_half_to_double_are_invalid() {
-        for (ahead, of, good) in [(1, 1, true), (1, 2, true), (2, 1, true), (999, 1_000, true)] {
-            assert_eq!(ClockRate { ahead, of }.is_valid(), good);
+        for (numer, denom, expected) in
+            [(1, 1, true), (1, 2, true), (2, 1, true), (999, 1_000, true)]
+        {
+            assert_eq!(ClockRate { numer, denom }.is_valid(), expected);
         }
-        for (ahead, of) in [(0, 1), (1, 0), (3, 1), (1, 3), (2_000_000, 2_000_000)] {
-            assert!(!ClockRate { ahead, of }.is_valid(), "{ahead}/{of}");
+        for (numer, denom) in [(0, 1), (1, 0), (3, 1), (1, 3), (2_000_000, 2_000_000)] {
+            assert!(!ClockRate { numer, denom }.is_valid(), "{numer}/{denom}");
         }
     }
 }

@@ -77,7 +77,7 @@ impl UntilEvent {
         }
     }
 
-    fn is_reported(self, body: &FactBody, before: (Term, LogIndex)) -> bool {
+    fn matches_fact(self, body: &FactBody, before: (Term, LogIndex)) -> bool {
         match (self, body) {
             (Self::Split, FactBody::RegionChanged { by, .. }) => *by == RegionChange::Split,
             (_, FactBody::Raft(fact)) => match (self, fact) {
@@ -113,17 +113,18 @@ impl Until {
     pub fn is_met(self, occurrence: &Occurrence<'_>) -> bool {
         let (store, region) = match occurrence {
             Occurrence::Fact { fact, .. } => (Some(fact.store), Some(fact.fact.region)),
-            Occurrence::Other(it) => (it.store, it.region),
+            Occurrence::Other(other) => (other.store, other.region),
         };
-        let is_store = self.store.is_none_or(|only| store == Some(only));
-        let is_region = region.is_none_or(|region| self.region.is_none_or(|only| region == only));
-        is_store
-            && is_region
+        let store_matches = self.store.is_none_or(|only| store == Some(only));
+        let region_matches =
+            region.is_none_or(|region| self.region.is_none_or(|only| region == only));
+        store_matches
+            && region_matches
             && match occurrence {
                 Occurrence::Fact { fact, before } => {
-                    self.event.is_reported(&fact.fact.body, *before)
+                    self.event.matches_fact(&fact.fact.body, *before)
                 }
-                Occurrence::Other(it) => it.event == self.event,
+                Occurrence::Other(other) => other.event == self.event,
             }
     }
 }
@@ -181,8 +182,11 @@ mod tests {
 
     /// The first and the last position where `until` is met. A run pauses at the first, and a
     /// backward search finds the last.
-    fn both_ways(until: Until, run: &[Occurrence<'_>]) -> (Option<usize>, Option<usize>) {
-        let is_met = |one: &Occurrence<'_>| until.is_met(one);
+    fn first_and_last_match(
+        until: Until,
+        run: &[Occurrence<'_>],
+    ) -> (Option<usize>, Option<usize>) {
+        let is_met = |occurrence: &Occurrence<'_>| until.is_met(occurrence);
         (run.iter().position(is_met), run.iter().rposition(is_met))
     }
 
@@ -205,7 +209,7 @@ mod tests {
                 before: (Term::new(term), LogIndex::new(index)),
             })
             .collect();
-        for (event, place) in [
+        for (event, position) in [
             // A term or index that is skipped over still counts as reached.
             (UntilEvent::Term(Term::new(8)), Some(1)),
             (UntilEvent::Term(Term::new(9)), Some(1)),
@@ -213,8 +217,8 @@ mod tests {
             (UntilEvent::Index(LogIndex::new(5)), Some(3)),
             (UntilEvent::Index(LogIndex::new(3)), None),
         ] {
-            let found = both_ways(event.anywhere(), &run);
-            assert_eq!(found, (place, place), "{event:?}");
+            let found = first_and_last_match(event.anywhere(), &run);
+            assert_eq!(found, (position, position), "{event:?}");
         }
     }
 
@@ -230,13 +234,13 @@ mod tests {
             message(UntilEvent::Received(append), S1),
         ];
         let anywhere = UntilEvent::Received(append).anywhere();
-        assert_eq!(both_ways(anywhere, &run), (Some(2), Some(5)));
+        assert_eq!(first_and_last_match(anywhere, &run), (Some(2), Some(5)));
         let store = Some(S2);
         let only = Until { store, ..anywhere };
-        assert_eq!(both_ways(only, &run), (Some(2), Some(4)));
+        assert_eq!(first_and_last_match(only, &run), (Some(2), Some(4)));
         let region = Some(RegionId::new(2));
         let elsewhere = Until { region, ..anywhere };
-        assert_eq!(both_ways(elsewhere, &run), (None, None));
+        assert_eq!(first_and_last_match(elsewhere, &run), (None, None));
     }
 
     #[test]
@@ -246,12 +250,18 @@ mod tests {
             ..UntilEvent::Operation.anywhere()
         };
         let run = [Occurrence::Other(ended)];
-        let waited_for = |store| Until {
+        let until_operation_on = |store| Until {
             event: UntilEvent::Operation,
             store: Some(store),
             region: Some(R1),
         };
-        assert_eq!(both_ways(waited_for(S1), &run), (Some(0), Some(0)));
-        assert_eq!(both_ways(waited_for(S2), &run), (None, None));
+        assert_eq!(
+            first_and_last_match(until_operation_on(S1), &run),
+            (Some(0), Some(0))
+        );
+        assert_eq!(
+            first_and_last_match(until_operation_on(S2), &run),
+            (None, None)
+        );
     }
 }

@@ -77,57 +77,57 @@ pub enum Invariant {
     /// writes.
     Liveness,
     /// M2: regions on the same store do not overlap.
-    RangesApart,
+    DisjointRanges,
     /// M4: an epoch never decreases. It determines the range and the peers of its region.
-    EpochNamesShape,
+    EpochConsistency,
     /// M6: the two regions after a split cover exactly the old range.
-    SplitTiles,
+    SplitCoverage,
     /// M8: a removed peer returns only through a later membership change, and its ID is never
     /// reused.
-    GoneForGood,
+    RemovalPermanent,
     /// M1: the newest versions of all regions cover every key exactly once.
-    KeysTiled,
+    KeyCoverage,
     /// M3: a command is executed only by a region that contains its key.
     ServedInRange,
     /// M5: a command is executed only if the region's version still matches the request's.
     EpochChecked,
     /// M7: a delayed split does not recreate a peer that has since been removed.
-    SplitTooLate,
+    StaleSplit,
     /// M9: a snapshot is installed completely, or not at all.
-    InstallWhole,
+    AtomicSnapshot,
     /// M10: a disk contains only keys of its store's regions.
     DataInRange,
     /// M12: a peer that was removed from its group is destroyed eventually.
-    LeaversGone,
+    PeerCleanup,
     /// M13: the scheduler never returns an older version of a region than before.
-    RoutesForward,
+    MonotonicRoutes,
     /// M14: a disk transaction that spans several groups is atomic across all of them.
-    BatchWhole,
+    AtomicBatch,
     /// M15: a split keeps all keys and values.
-    PairsConserved,
+    DataPreserved,
 }
 
 impl Invariant {
     pub const ALL: [Self; Self::VARIANTS.len()] =
-        *Self::VARIANTS.first_chunk().expect("all of them");
+        *Self::VARIANTS.first_chunk().expect("same length");
 
     /// The number of an M invariant, or `None` for R1 to R17.
-    const fn of_regions(self) -> Option<u8> {
+    const fn multi_region_number(self) -> Option<u8> {
         match self {
-            Self::KeysTiled => Some(1),
-            Self::RangesApart => Some(2),
+            Self::KeyCoverage => Some(1),
+            Self::DisjointRanges => Some(2),
             Self::ServedInRange => Some(3),
-            Self::EpochNamesShape => Some(4),
+            Self::EpochConsistency => Some(4),
             Self::EpochChecked => Some(5),
-            Self::SplitTiles => Some(6),
-            Self::SplitTooLate => Some(7),
-            Self::GoneForGood => Some(8),
-            Self::InstallWhole => Some(9),
+            Self::SplitCoverage => Some(6),
+            Self::StaleSplit => Some(7),
+            Self::RemovalPermanent => Some(8),
+            Self::AtomicSnapshot => Some(9),
             Self::DataInRange => Some(10),
-            Self::LeaversGone => Some(12),
-            Self::RoutesForward => Some(13),
-            Self::BatchWhole => Some(14),
-            Self::PairsConserved => Some(15),
+            Self::PeerCleanup => Some(12),
+            Self::MonotonicRoutes => Some(13),
+            Self::AtomicBatch => Some(14),
+            Self::DataPreserved => Some(15),
             _ => None,
         }
     }
@@ -135,7 +135,7 @@ impl Invariant {
     /// The number in the invariant's label, such as 3 for R3.
     #[must_use]
     pub const fn number(self) -> u8 {
-        match self.of_regions() {
+        match self.multi_region_number() {
             Some(number) => number,
             None => self as u8 + 1,
         }
@@ -144,7 +144,7 @@ impl Invariant {
     /// `R` for a single-group invariant, `M` for a multi-region one.
     #[must_use]
     pub const fn letter(self) -> char {
-        if self.of_regions().is_some() {
+        if self.multi_region_number().is_some() {
             'M'
         } else {
             'R'
@@ -172,20 +172,20 @@ impl Invariant {
             Self::Progress => "progress",
             Self::Linearizable => "linearizable history",
             Self::Liveness => "liveness",
-            Self::RangesApart => "ranges apart",
-            Self::EpochNamesShape => "epoch names shape",
-            Self::SplitTiles => "split tiles",
-            Self::GoneForGood => "gone for good",
-            Self::KeysTiled => "keys tiled",
+            Self::DisjointRanges => "disjoint ranges",
+            Self::EpochConsistency => "epoch consistency",
+            Self::SplitCoverage => "split coverage",
+            Self::RemovalPermanent => "permanent removal",
+            Self::KeyCoverage => "key coverage",
             Self::ServedInRange => "served in range",
             Self::EpochChecked => "epoch checked",
-            Self::SplitTooLate => "split too late",
-            Self::InstallWhole => "install whole",
+            Self::StaleSplit => "stale split",
+            Self::AtomicSnapshot => "atomic snapshot",
             Self::DataInRange => "data in range",
-            Self::LeaversGone => "leavers gone",
-            Self::RoutesForward => "routes forward",
-            Self::BatchWhole => "batch whole",
-            Self::PairsConserved => "pairs conserved",
+            Self::PeerCleanup => "peer cleanup",
+            Self::MonotonicRoutes => "monotonic routes",
+            Self::AtomicBatch => "atomic batch",
+            Self::DataPreserved => "data preserved",
         }
     }
 }
@@ -229,7 +229,7 @@ impl fmt::Debug for Violation {
 pub struct TraceStep {
     pub moment: Moment,
     pub store: StoreId,
-    pub seen: Seen,
+    pub seen: TraceEvent,
 }
 
 impl fmt::Display for TraceStep {
@@ -238,8 +238,9 @@ impl fmt::Display for TraceStep {
     }
 }
 
+/// What a store did in a [`TraceStep`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Seen {
+pub enum TraceEvent {
     /// The store started with this term and this last entry.
     Started(Term, LogPosition),
     /// The store's process exited.
@@ -290,7 +291,7 @@ pub enum Seen {
     Sent(MessageKind, PeerId, Term, LogIndex),
 }
 
-impl fmt::Display for Seen {
+impl fmt::Display for TraceEvent {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Started(term, last) => write!(f, "started in {term} with a log up to {last}"),
@@ -321,7 +322,7 @@ impl fmt::Display for Seen {
             Self::ReadConfirmed(from, id, index) => {
                 write!(f, "confirmed read {} from {from} at {index}", id.0)
             }
-            Self::Disk(term, vote, last) => disk(f, *term, *vote, *last),
+            Self::Disk(term, vote, last) => fmt_disk_write(f, *term, *vote, *last),
             Self::Sent(kind, to, term, index) => {
                 write!(f, "sent {kind:?} to {to} in {term}, index {index}")
             }
@@ -329,7 +330,7 @@ impl fmt::Display for Seen {
     }
 }
 
-fn disk(
+fn fmt_disk_write(
     f: &mut fmt::Formatter<'_>,
     term: Option<Term>,
     vote: Option<PeerId>,
@@ -353,7 +354,7 @@ fn disk(
 pub struct Checks {
     /// The number of facts, messages and disk changes that were checked since the conductor
     /// started.
-    pub judged: u64,
+    pub checked: u64,
     /// The first violation. Nothing is checked after it.
     pub broken: Option<Broken>,
     /// Whether the clients' history is linearizable.
@@ -369,6 +370,7 @@ pub struct Broken {
 }
 
 impl Violation {
+    /// Returns the invariant, store and time, without the message and the trace.
     #[must_use]
     pub const fn brief(&self) -> Broken {
         Broken {
@@ -383,7 +385,7 @@ impl Violation {
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct HistoryCheck {
     /// The number of operations checked.
-    pub judged: u64,
+    pub checked: u64,
     /// The number of history events waiting to be checked.
     pub behind: u64,
     pub verdict: HistoryVerdict,
@@ -403,28 +405,28 @@ pub enum HistoryVerdict {
         key: Bytes,
     },
     /// No sequential order is consistent with all responses. This verdict is final.
-    Broken(Box<Unplaced>),
+    Broken(Box<NonLinearizable>),
     /// The history is not checked, because the replay worker cannot run or part of the history was
     /// lost.
-    Unwatched,
+    Unchecked,
 }
 
 /// An operation whose response is inconsistent with every sequential order.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Unplaced {
+pub struct NonLinearizable {
     /// The key's column family.
     pub cf: ColumnFamily,
     pub key: Bytes,
-    pub operation: Placed,
+    pub operation: HistoryOp,
     /// The last operations of an order that is consistent with all earlier responses.
-    pub prefix: Vec<Placed>,
+    pub prefix: Vec<HistoryOp>,
     /// The number of operations in that order before `prefix`.
     pub earlier: u64,
 }
 
 /// An operation in a history, with its response.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Placed {
+pub struct HistoryOp {
     pub client: ClientId,
     pub operation: OperationId,
     pub command: Command,
@@ -438,18 +440,18 @@ mod tests {
 
     #[test]
     fn invariant_numbers_match_specification() {
-        let of_raft = Invariant::ALL
+        let single_group = Invariant::ALL
             .into_iter()
             .filter(|invariant| invariant.letter() == 'R');
-        let numbers: Vec<u8> = of_raft.map(Invariant::number).collect();
+        let numbers: Vec<u8> = single_group.map(Invariant::number).collect();
         assert_eq!(numbers, (1..=17).collect::<Vec<u8>>());
-        let of_regions = Invariant::ALL.into_iter().filter(|it| it.letter() == 'M');
-        let mut numbers: Vec<u8> = of_regions.map(Invariant::number).collect();
+        let multi_region = Invariant::ALL.into_iter().filter(|it| it.letter() == 'M');
+        let mut numbers: Vec<u8> = multi_region.map(Invariant::number).collect();
         numbers.sort_unstable();
         // M11 covers region merges, which are not implemented.
-        let wanted: Vec<u8> = (1..=15).filter(|number| *number != 11).collect();
-        assert_eq!(numbers, wanted);
-        assert_eq!(Invariant::SplitTiles.to_string(), "M6 split tiles");
+        let expected: Vec<u8> = (1..=15).filter(|number| *number != 11).collect();
+        assert_eq!(numbers, expected);
+        assert_eq!(Invariant::SplitCoverage.to_string(), "M6 split coverage");
         assert_eq!(
             Invariant::CommittedOnQuorum.to_string(),
             "R6 committed on quorum"
@@ -471,14 +473,14 @@ mod tests {
                     seq: 42,
                 },
             },
-            message: "two of them".to_owned(),
+            message: "two leaders".to_owned(),
             trace: vec![TraceStep {
                 moment: Moment::default(),
                 store: StoreId::new(2),
-                seen: Seen::Down,
+                seen: TraceEvent::Down,
             }],
         };
-        let line = "R1 election safety: S2 in R1, T5, index 17, event 1.42 at 3000 us: two of them";
+        let line = "R1 election safety: S2 in R1, T5, index 17, event 1.42 at 3000 us: two leaders";
         assert_eq!(violation.to_string(), line);
         assert_eq!(
             format!("{violation:?}"),
@@ -491,7 +493,7 @@ mod tests {
         let step = TraceStep {
             moment: Moment::default(),
             store: StoreId::new(3),
-            seen: Seen::Disk(Some(Term::new(2)), Some(PeerId::new(1)), None),
+            seen: TraceEvent::Disk(Some(Term::new(2)), Some(PeerId::new(1)), None),
         };
         assert_eq!(
             step.to_string(),

@@ -26,7 +26,7 @@ pub struct Fact {
 impl Fact {
     /// The region that this fact concerns, or `None` if it concerns the whole store.
     #[must_use]
-    pub const fn of_region(&self) -> Option<RegionId> {
+    pub const fn scope_region(&self) -> Option<RegionId> {
         match self.body {
             FactBody::Crashed(_) => None,
             _ => Some(self.region),
@@ -99,7 +99,7 @@ impl FactBody {
     /// Whether the page's *Why?* feature can explain this fact: a campaign, a won election, a vote
     /// decision, a rejected append, or a destroyed peer.
     #[must_use]
-    pub const fn has_reasons(&self) -> bool {
+    pub const fn is_explainable(&self) -> bool {
         match self {
             Self::PeerRemoved { .. } => true,
             Self::Raft(fact) => match fact {

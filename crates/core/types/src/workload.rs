@@ -95,7 +95,7 @@ impl Workload {
 /// The length of a [`LoadSample`], in virtual microseconds.
 pub const SAMPLE_US: u64 = 500_000;
 /// The number of samples per frame. They cover 16 s, so none are missed at low frame rates.
-pub const SAMPLES_SHOWN: usize = 32;
+pub const MAX_FRAME_SAMPLES: usize = 32;
 
 /// The throughput and latency of a workload over one sampling interval.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]

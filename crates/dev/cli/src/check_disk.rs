@@ -20,7 +20,7 @@ pub(crate) struct CheckDisk {
 /// Audits the disks and fails if there are any findings.
 pub(crate) fn run(options: &CheckDisk) -> Result<()> {
     let report = check(options)?;
-    print(&report);
+    print_report(&report);
     if report.is_clean() {
         return Ok(());
     }
@@ -32,19 +32,16 @@ pub(crate) fn run(options: &CheckDisk) -> Result<()> {
 }
 
 fn check(options: &CheckDisk) -> Result<Report> {
-    let unreadable = || format!("cannot read {}", options.file.display());
-    let bytes = std::fs::read(&options.file).with_context(unreadable)?;
-    let disks = types::export::decode(&bytes).with_context(unreadable)?;
+    let read_error = || format!("cannot read {}", options.file.display());
+    let bytes = std::fs::read(&options.file).with_context(read_error)?;
+    let disks = types::export::decode(&bytes).with_context(read_error)?;
     if disks.iter().all(|(_, disk)| disk.rows.is_empty()) {
-        bail!(
-            "{} has no disk with rows, so there is nothing to check",
-            options.file.display()
-        );
+        bail!("{} has no disk rows to check", options.file.display());
     }
     Ok(audit::check(&disks))
 }
 
-fn print(report: &Report) {
+fn print_report(report: &Report) {
     println!("{} disks", report.stores.len());
     for store in &report.stores {
         print_store(store);
@@ -52,7 +49,7 @@ fn print(report: &Report) {
     if report.is_clean() {
         println!(
             "all rows are intact, all logs are contiguous, and {}",
-            agreement(report)
+            describe_agreement(report)
         );
     }
     for finding in &report.findings {
@@ -61,7 +58,7 @@ fn print(report: &Report) {
 }
 
 /// Describes the agreement check, which only applies to disks that share a region.
-fn agreement(report: &Report) -> &'static str {
+fn describe_agreement(report: &Report) -> &'static str {
     let mut seen = BTreeSet::new();
     let mut replicas = report.stores.iter().flat_map(|store| &store.regions);
     match replicas.any(|replica| !seen.insert(replica.region)) {
@@ -103,57 +100,57 @@ mod tests {
 
     use super::*;
 
-    fn file(name: &str, bytes: &[u8]) -> PathBuf {
+    fn write_temp_file(name: &str, bytes: &[u8]) -> PathBuf {
         let file = std::env::temp_dir().join(format!("xtask-{}-{name}", std::process::id()));
-        std::fs::write(&file, bytes).expect("the temporary folder takes files");
+        std::fs::write(&file, bytes).expect("failed to write temp file");
         file
     }
 
-    fn result_of(name: &str, bytes: &[u8]) -> Result<()> {
-        let file = file(name, bytes);
+    fn check_bytes(name: &str, bytes: &[u8]) -> Result<()> {
+        let file = write_temp_file(name, bytes);
         let options = CheckDisk { file: file.clone() };
         let result = run(&options);
-        std::fs::remove_file(file).expect("it was just written");
+        std::fs::remove_file(file).expect("failed to remove temp file");
         result
     }
 
-    fn disks_of_a_story() -> Vec<(StoreId, DiskImage)> {
-        let mut story = Simulation::<Server>::new(SimulationConfig::without_faults(5));
-        story.run_ms(3_000);
+    fn simulated_disks() -> Vec<(StoreId, DiskImage)> {
+        let mut sim = Simulation::<Server>::new(SimulationConfig::without_faults(5));
+        sim.run_ms(3_000);
         let stores = (1..=9).map(StoreId::new);
-        let disk = |store| story.disk(store).map(|disk| (store, disk.image()));
+        let disk = |store| sim.disk(store).map(|disk| (store, disk.image()));
         stores.filter_map(disk).collect()
     }
 
     #[test]
     fn healthy_disks_pass() {
-        let disks = disks_of_a_story();
+        let disks = simulated_disks();
         assert!(disks.len() >= 3, "{} disks", disks.len());
-        result_of("correct", &types::export::encode(&disks)).expect("nothing is wrong");
+        check_bytes("correct", &types::export::encode(&disks)).expect("healthy disks should pass");
     }
 
     #[test]
     fn empty_disks_do_not_pass() {
         let disks = [(StoreId::new(1), DiskImage { rows: Vec::new() })];
-        assert!(result_of("blank", &types::export::encode(&disks)).is_err());
+        assert!(check_bytes("blank", &types::export::encode(&disks)).is_err());
     }
 
     #[test]
     fn single_disk_is_not_reported_as_agreeing() {
-        let disks = disks_of_a_story();
-        assert_eq!(agreement(&audit::check(&disks)), "the disks agree");
-        assert!(agreement(&audit::check(&disks[..1])).contains("not checked"));
+        let disks = simulated_disks();
+        assert_eq!(describe_agreement(&audit::check(&disks)), "the disks agree");
+        assert!(describe_agreement(&audit::check(&disks[..1])).contains("not checked"));
     }
 
     #[test]
     fn missing_log_row_fails() {
-        let mut disks = disks_of_a_story();
+        let mut disks = simulated_disks();
         let rows = &mut disks[0].1.rows;
         let log = rows
             .iter()
             .position(|row| matches!(row.key, RowKey::RaftLog { .. }));
-        rows.remove(log.expect("a log has rows"));
-        assert!(result_of("lost", &types::export::encode(&disks)).is_err());
+        rows.remove(log.expect("disk should have a log row"));
+        assert!(check_bytes("lost", &types::export::encode(&disks)).is_err());
     }
 
     #[test]
@@ -166,15 +163,15 @@ mod tests {
             },
         };
         let disks = [(StoreId::new(1), DiskImage { rows: vec![row] })];
-        let error = result_of("damaged", &types::export::encode(&disks)).expect_err("bad sum");
+        let error = check_bytes("damaged", &types::export::encode(&disks)).expect_err("must fail");
         assert!(error.to_string().contains("findings"), "{error:#}");
     }
 
     #[test]
     fn empty_or_invalid_export_fails() {
-        let error = result_of("empty", &types::export::encode(&[])).expect_err("no disks");
+        let error = check_bytes("empty", &types::export::encode(&[])).expect_err("must fail");
         assert!(error.to_string().contains("no disk"), "{error:#}");
-        let error = result_of("other", b"not an export").expect_err("no export");
+        let error = check_bytes("other", b"not an export").expect_err("must fail");
         assert!(
             format!("{error:#}").contains("not a disk export file"),
             "{error:#}"

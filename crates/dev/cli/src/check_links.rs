@@ -16,7 +16,7 @@ use anyhow::{Context, Result, ensure};
 use clap::Args;
 use i18n::{Lang, Locale};
 use protocol::submissions::{File, Report, Row, Status, Task};
-use submissions::{Exercise, Outcome, SECONDS_MAX, Submission, Unchecked, report};
+use submissions::{Exercise, Outcome, Submission, TIMEOUT_SECS, Unchecked, report};
 
 /// Options of `check-links`.
 #[derive(Debug, Args)]
@@ -64,7 +64,7 @@ pub(crate) fn run(options: &CheckLinks) -> ExitCode {
     }
 }
 
-fn read(path: &Path) -> Result<File> {
+fn read_file(path: &Path) -> Result<File> {
     let name = path.display().to_string();
     let bytes = std::fs::read(path).with_context(|| format!("cannot read {name}"))?;
     Ok(File { name, bytes })
@@ -73,13 +73,13 @@ fn read(path: &Path) -> Result<File> {
 fn check_all(options: &CheckLinks, locale: &Locale) -> Result<Report> {
     let exercise = Exercise::open(&Task {
         embed: options.embed.clone().unwrap_or_default(),
-        file: options.scenario.as_deref().map(read).transpose()?,
+        file: options.scenario.as_deref().map(read_file).transpose()?,
         goal: options.goal.clone().unwrap_or_default(),
         allow: options.allow.clone().unwrap_or_default(),
     })?;
-    let File { name, bytes } = read(&options.file)?;
+    let File { name, bytes } = read_file(&options.file)?;
     let list = submissions::read_list(&String::from_utf8_lossy(&bytes));
-    let has_link = list.iter().any(|one| !one.runs.is_empty());
+    let has_link = list.iter().any(|entry| !entry.runs.is_empty());
     ensure!(has_link, "{name} has no link with #run=");
     let next = AtomicUsize::new(0);
     let work = || {
@@ -91,7 +91,7 @@ fn check_all(options: &CheckLinks, locale: &Locale) -> Result<Report> {
     let mut rows: Vec<(usize, Row)> = thread::scope(|scope| {
         let threads: Vec<_> = (0..cores).map(|_| scope.spawn(work)).collect();
         let rows = threads.into_iter().map(thread::ScopedJoinHandle::join);
-        rows.flat_map(|rows| rows.expect("panics are caught"))
+        rows.flat_map(|rows| rows.expect("worker thread panicked"))
             .collect()
     });
     rows.sort_by_key(|(nth, _)| *nth);
@@ -100,8 +100,8 @@ fn check_all(options: &CheckLinks, locale: &Locale) -> Result<Report> {
 }
 
 fn check(exercise: &Exercise, submission: &Submission, locale: &Locale) -> Row {
-    let begun = Instant::now();
-    let is_overdue = || begun.elapsed().as_secs() >= SECONDS_MAX;
+    let start = Instant::now();
+    let is_overdue = || start.elapsed().as_secs() >= TIMEOUT_SECS;
     let outcome = catch_unwind(AssertUnwindSafe(|| exercise.check(submission, &is_overdue)));
     let outcome = outcome.unwrap_or(Outcome::Unchecked(Unchecked::Failed));
     report::row(submission, &outcome, locale)

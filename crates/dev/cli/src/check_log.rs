@@ -25,10 +25,10 @@ pub(crate) struct CheckLog {
     zh: bool,
 }
 
-/// Exit codes.
+// Exit codes.
 const EXIT_CLEAN: u8 = 0;
 const EXIT_VIOLATION: u8 = 1;
-const NO_VERDICT: u8 = 2;
+const EXIT_INCONCLUSIVE: u8 = 2;
 
 /// Size of the read buffer in bytes.
 const CHUNK_SIZE: usize = 1 << 20;
@@ -36,22 +36,22 @@ const CHUNK_SIZE: usize = 1 << 20;
 /// Checks the files and prints the verdict.
 pub(crate) fn run(options: &CheckLog) -> ExitCode {
     let lang = if options.zh { Lang::Zh } else { Lang::En };
-    let (code, text) = match read(options) {
-        Ok(report) => (code(&report), format_report(&report, lang)),
-        Err(error) => (NO_VERDICT, error),
+    let (code, text) = match check_files(options) {
+        Ok(report) => (exit_code(&report), format_report(&report, lang)),
+        Err(error) => (EXIT_INCONCLUSIVE, error),
     };
     // Ignore a broken pipe, as with `head`, so that the exit code still reports the verdict.
     let _ = match code {
-        NO_VERDICT => writeln!(io::stderr(), "{text}"),
+        EXIT_INCONCLUSIVE => writeln!(io::stderr(), "{text}"),
         _ => writeln!(io::stdout(), "{text}"),
     };
     ExitCode::from(code)
 }
 
-fn read(options: &CheckLog) -> Result<Report, String> {
+fn check_files(options: &CheckLog) -> Result<Report, String> {
     let mut check = LogCheck::new();
     let mut files = read_files(&mut check, &options.files)?;
-    Ok(check.report(&mut |place| quote(&mut files, place)))
+    Ok(check.report(&mut |place| read_line_at(&mut files, place)))
 }
 
 /// Reads all files and returns their handles, so that lines can be quoted later.
@@ -63,13 +63,13 @@ fn read_files(check: &mut LogCheck, paths: &[PathBuf]) -> Result<Vec<File>, Stri
         if !check.start_file(&path.display().to_string()) {
             return Err(format!(
                 "too many files; the limit is {}",
-                log_check::FILES_MAX
+                log_check::MAX_FILES
             ));
         }
-        let mut slice = vec![0; CHUNK_SIZE];
+        let mut buffer = vec![0; CHUNK_SIZE];
         loop {
-            let length = file.read(&mut slice).map_err(|error| failed(&error))?;
-            if length == 0 || !check.read(&slice[..length]) {
+            let length = file.read(&mut buffer).map_err(|error| failed(&error))?;
+            if length == 0 || !check.read(&buffer[..length]) {
                 break;
             }
         }
@@ -80,7 +80,7 @@ fn read_files(check: &mut LogCheck, paths: &[PathBuf]) -> Result<Vec<File>, Stri
 }
 
 /// Reads the line at `place` again. Returns an empty line if it no longer exists.
-fn quote(files: &mut [File], place: Place) -> Vec<u8> {
+fn read_line_at(files: &mut [File], place: Place) -> Vec<u8> {
     let mut line = Vec::new();
     if let Some(file) = files.get_mut(usize::from(place.file))
         && file.seek(SeekFrom::Start(place.at)).is_ok()
@@ -91,18 +91,18 @@ fn quote(files: &mut [File], place: Place) -> Vec<u8> {
     line
 }
 
-const fn code(report: &Report) -> u8 {
+const fn exit_code(report: &Report) -> u8 {
     match report.verdict {
-        Verdict::Broken(_) => EXIT_VIOLATION,
-        Verdict::Sound => EXIT_CLEAN,
-        Verdict::Unclear | Verdict::Nothing => NO_VERDICT,
+        Verdict::Violation(_) => EXIT_VIOLATION,
+        Verdict::Clean => EXIT_CLEAN,
+        Verdict::Inconclusive | Verdict::NoData => EXIT_INCONCLUSIVE,
     }
 }
 
 /// Formats the report for the terminal.
 fn format_report(report: &Report, lang: Lang) -> String {
     let locale = log_check::locale(lang);
-    let say = |message: &Message| locale.say(message);
+    let say = |message: &Message| locale.translate(message);
     let mut text = format!("{}\n", say(&report.headline));
     // Writing to a `String` cannot fail.
     if let Some(kit) = &report.kit {
@@ -135,12 +135,12 @@ mod tests {
     use super::*;
 
     fn check_text(text: &str) -> (u8, String) {
-        let folder = tempfile::tempdir().expect("a folder");
-        let path = folder.path().join("raft.log");
-        std::fs::write(&path, text).expect("a file");
+        let dir = tempfile::tempdir().expect("failed to create temp dir");
+        let path = dir.path().join("raft.log");
+        std::fs::write(&path, text).expect("failed to write file");
         let files = vec![path];
-        let report = read(&CheckLog { files, zh: false }).expect("a log");
-        (code(&report), format_report(&report, Lang::En))
+        let report = check_files(&CheckLog { files, zh: false }).expect("log should be readable");
+        (exit_code(&report), format_report(&report, Lang::En))
     }
 
     #[test]
@@ -165,7 +165,7 @@ mod tests {
             &format!("{votes}--- FAIL: TestA\n"),
         ] {
             let (code, text) = check_text(unclear);
-            assert_eq!(code, NO_VERDICT, "{text}");
+            assert_eq!(code, EXIT_INCONCLUSIVE, "{text}");
             assert!(
                 text.contains("“Run your own Raft” tests your code"),
                 "{text}"

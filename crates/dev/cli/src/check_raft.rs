@@ -70,7 +70,7 @@ const fn exit_code(verdict: Verdict) -> u8 {
     }
 }
 
-fn label(verdict: Verdict, locale: &Locale) -> String {
+fn verdict_label(verdict: Verdict, locale: &Locale) -> String {
     locale.t(match verdict {
         Verdict::Passed => "cli-passed",
         Verdict::Failed => "cli-failed",
@@ -81,19 +81,19 @@ fn label(verdict: Verdict, locale: &Locale) -> String {
 
 /// The output of `--json`.
 #[derive(Serialize)]
-struct Answer<'a> {
+struct JsonReport<'a> {
     verdict: Verdict,
     tests: &'a [String],
     /// Parallel to `tests`.
     verdicts: Vec<Verdict>,
     progress: &'a Progress,
-    bugs: Vec<Said>,
-    runs: Vec<Ran>,
+    bugs: Vec<BugSummary>,
+    runs: Vec<RunSummary>,
 }
 
 /// The JSON summary of one run.
 #[derive(Serialize)]
-struct Ran {
+struct RunSummary {
     /// Index into the list of tests.
     test: u16,
     schedule: u32,
@@ -111,7 +111,7 @@ struct Ran {
 
 /// A localized description of a bug.
 #[derive(Serialize)]
-struct Said {
+struct BugSummary {
     kind: String,
     title: String,
     detail: String,
@@ -121,8 +121,8 @@ struct Said {
 /// Runs the tests and prints the verdict.
 pub(crate) fn run(options: &CheckRaft) -> ExitCode {
     let result = match options.schedule {
-        Some(number) => show(options, number),
-        None => search(options),
+        Some(number) => run_schedule(options, number),
+        None => run_search(options),
     };
     ExitCode::from(exit_code(result.unwrap_or_else(|error| {
         eprintln!("{error:#}");
@@ -131,7 +131,7 @@ pub(crate) fn run(options: &CheckRaft) -> ExitCode {
 }
 
 /// Starts the first runner and reads the program's metadata.
-fn open(options: &CheckRaft) -> Result<(Runner, Program)> {
+fn open_program(options: &CheckRaft) -> Result<(Runner, Program)> {
     let CheckRaft { program: path, .. } = options;
     let runner = Runner::start(&options.runner, path)?;
     let name = path.display();
@@ -151,20 +151,20 @@ fn open(options: &CheckRaft) -> Result<(Runner, Program)> {
 }
 
 /// Runs a single schedule and prints the program's output.
-fn show(options: &CheckRaft, number: u32) -> Result<Verdict> {
-    let (mut runner, program) = open(options)?;
-    let wanted = options.test.as_deref().unwrap_or_default();
-    let test = program.tests.iter().position(|name| name.contains(wanted));
-    let test = test.with_context(|| format!("no test has `{wanted}` in its name"))?;
+fn run_schedule(options: &CheckRaft, number: u32) -> Result<Verdict> {
+    let (mut runner, program) = open_program(options)?;
+    let filter = options.test.as_deref().unwrap_or_default();
+    let test = program.tests.iter().position(|name| name.contains(filter));
+    let test = test.with_context(|| format!("no test has `{filter}` in its name"))?;
     let schedule = Schedule {
         test: u16::try_from(test)?,
         number,
     };
-    let order = ToRunner {
+    let request = ToRunner {
         schedule,
-        wants_lines: true,
+        include_lines: true,
     };
-    let result = runner.run(order);
+    let result = runner.run(request);
     let result = result.unwrap_or_else(|| RunResult::hung(schedule, 0));
     if let Some(trace) = &options.trace {
         std::fs::write(trace, &result.lines)
@@ -183,12 +183,16 @@ fn show(options: &CheckRaft, number: u32) -> Result<Verdict> {
             .with_context(|| format!("cannot write {}", file.display()))?;
     }
     for (us, line) in result.output() {
-        println!("{:>9}  {}", seconds(us), String::from_utf8_lossy(line));
+        println!(
+            "{:>9}  {}",
+            format_seconds(us),
+            String::from_utf8_lossy(line)
+        );
     }
     let verdict = result.verdict();
     println!(
         "\n{}: hash {:016x}, {} virtual ms",
-        label(verdict, &options.locale()),
+        verdict_label(verdict, &options.locale()),
         result.hash,
         result.virtual_ms
     );
@@ -207,15 +211,15 @@ fn show(options: &CheckRaft, number: u32) -> Result<Verdict> {
 }
 
 /// Runs many schedules.
-fn search(options: &CheckRaft) -> Result<Verdict> {
-    let (first, mut program) = open(options)?;
-    if let Some(wanted) = &options.test {
-        program.tests.retain(|name| name.contains(wanted));
+fn run_search(options: &CheckRaft) -> Result<Verdict> {
+    let (first, mut program) = open_program(options)?;
+    if let Some(filter) = &options.test {
+        program.tests.retain(|name| name.contains(filter));
         if program.tests.is_empty() {
-            bail!("no test has `{wanted}` in its name");
+            bail!("no test has `{filter}` in its name");
         }
     }
-    let all = first
+    let all_tests = first
         .opened
         .as_ref()
         .map_or(&program, |program| program)
@@ -232,9 +236,9 @@ fn search(options: &CheckRaft) -> Result<Verdict> {
         for _ in 0..jobs {
             let runner = first.take();
             scope.spawn(|| {
-                let each = |result: &RunResult, spent_ms: u64| {
+                let on_result = |result: &RunResult, spent_ms: u64| {
                     bar.inc(1);
-                    lock(&runs).push(Ran {
+                    lock(&runs).push(RunSummary {
                         test: result.schedule.test,
                         schedule: result.schedule.number,
                         verdict: result.verdict(),
@@ -242,13 +246,15 @@ fn search(options: &CheckRaft) -> Result<Verdict> {
                         cause: result
                             .cause
                             .as_ref()
-                            .map(|it| options.locale().say(&it.title())),
+                            .map(|it| options.locale().translate(&it.title())),
                         virtual_ms: result.virtual_ms,
                         spent_ms,
                         hash: format!("{:016x}", result.hash),
                     });
                 };
-                if let Err(error) = work(options, &program, &all, &search, runner, each) {
+                if let Err(error) =
+                    run_worker(options, &program, &all_tests, &search, runner, on_result)
+                {
                     eprintln!("{error:#}");
                 }
             });
@@ -258,7 +264,7 @@ fn search(options: &CheckRaft) -> Result<Verdict> {
     let search = search.into_inner().unwrap_or_else(PoisonError::into_inner);
     let runs = runs.into_inner().unwrap_or_else(PoisonError::into_inner);
     let progress = search.progress();
-    print(options, &program, progress, runs)?;
+    print_results(options, &program, progress, runs)?;
     if progress.runs < progress.planned && progress.bugs.is_empty() {
         bail!(
             "only {} of {} runs finished",
@@ -270,36 +276,36 @@ fn search(options: &CheckRaft) -> Result<Verdict> {
 }
 
 /// Prints the results as text or JSON.
-fn print(
+fn print_results(
     options: &CheckRaft,
     program: &Program,
     progress: &Progress,
-    runs: Vec<Ran>,
+    runs: Vec<RunSummary>,
 ) -> Result<()> {
     let locale = &options.locale();
     if options.json {
-        let said = |bug: &Bug| Said {
-            kind: locale.say(&bug.cause.kind()),
-            title: locale.say(&bug.cause.title()),
-            detail: locale.say(&bug.cause.detail()),
-            line: line_of(&bug.cause),
+        let summarize = |bug: &Bug| BugSummary {
+            kind: locale.translate(&bug.cause.kind()),
+            title: locale.translate(&bug.cause.title()),
+            detail: locale.translate(&bug.cause.detail()),
+            line: source_location(&bug.cause),
         };
-        let answer = Answer {
+        let report = JsonReport {
             verdict: progress.verdict(),
             tests: &program.tests,
             verdicts: progress.tests.iter().map(|test| test.verdict()).collect(),
             progress,
-            bugs: progress.bugs.iter().map(said).collect(),
+            bugs: progress.bugs.iter().map(summarize).collect(),
             runs,
         };
-        println!("{}", serde_json::to_string(&answer)?);
+        println!("{}", serde_json::to_string(&report)?);
     } else {
         let bugs = progress
             .bugs
             .iter()
             .map(|bug| format_bug(bug, program, locale));
         println!("{}", bugs.collect::<Vec<_>>().join("\n"));
-        println!("{}", table(program, progress, locale));
+        println!("{}", format_table(program, progress, locale));
         let runs = progress.runs;
         println!("{runs} runs, {} bugs found", progress.bugs.len());
         if program.is_tinykv() {
@@ -310,78 +316,88 @@ fn print(
 }
 
 /// One line per test with its verdict and its runs by outcome, then the totals.
-fn table(program: &Program, progress: &Progress, locale: &Locale) -> String {
+fn format_table(program: &Program, progress: &Progress, locale: &Locale) -> String {
     use Verdict::{Failed, Inconclusive, NotRun, Passed};
     let mut text = String::new();
     for (name, test) in program.tests.iter().zip(&progress.tests) {
         let runs = [
             (test.passed, Passed),
             (test.failed + test.broken, Failed),
-            (test.unclear, Inconclusive),
+            (test.inconclusive, Inconclusive),
         ];
-        let runs = runs.map(|(count, verdict)| format!("{count} {}", label(verdict, locale)));
-        let verdict = label(test.verdict(), locale);
+        let runs =
+            runs.map(|(count, verdict)| format!("{count} {}", verdict_label(verdict, locale)));
+        let verdict = verdict_label(test.verdict(), locale);
         let _ = writeln!(text, "{verdict:<12}  {name} ({})", runs.join(", "));
     }
-    let total = |verdict| format!("{} {}", progress.count(verdict), label(verdict, locale));
+    let total = |verdict| {
+        format!(
+            "{} {}",
+            progress.count(verdict),
+            verdict_label(verdict, locale)
+        )
+    };
     let totals = [Passed, Failed, Inconclusive, NotRun].map(total).join(", ");
     let totals = locale.tr("cli-totals", [("totals", totals.into())]);
     format!("{text}\n{totals}")
 }
 
-/// Executes runs until none remain. `all` lists every test in the program's own order, while
+/// Executes runs until none remain. `all_tests` lists every test in the program's own order, while
 /// `program` contains only the selected tests.
-fn work(
+fn run_worker(
     options: &CheckRaft,
     program: &Program,
-    all: &[String],
+    all_tests: &[String],
     search: &Mutex<Search>,
     mut runner: Option<Runner>,
-    each: impl Fn(&RunResult, u64),
+    on_result: impl Fn(&RunResult, u64),
 ) -> Result<()> {
     loop {
         let Some(schedule) = lock(search).next_run() else {
             return Ok(());
         };
-        let mut ready = match runner.take() {
+        let mut current = match runner.take() {
             Some(runner) => runner,
             None => Runner::start(&options.runner, &options.program)?,
         };
         let name = &program.tests[usize::from(schedule.test)];
-        let test = all.iter().position(|one| one == name).unwrap_or(0);
-        let order = ToRunner {
+        let test = all_tests
+            .iter()
+            .position(|other| other == name)
+            .unwrap_or(0);
+        let request = ToRunner {
             schedule: Schedule {
                 test: u16::try_from(test)?,
                 ..schedule
             },
-            wants_lines: false,
+            include_lines: false,
         };
-        let began = Instant::now();
-        let result = match ready.run(order) {
+        let start = Instant::now();
+        let result = match current.run(request) {
             Some(result) => {
-                runner = Some(ready);
+                runner = Some(current);
                 RunResult { schedule, ..result }
             }
             None => RunResult::hung(schedule, 0),
         };
-        let spent = u64::try_from(began.elapsed().as_millis())?;
-        each(&result, spent);
+        let spent = u64::try_from(start.elapsed().as_millis())?;
+        on_result(&result, spent);
         let mut search = lock(search);
         let bugs = &search.progress().bugs;
         let is_new = |cause: &&Cause| !bugs.iter().any(|bug| bug.cause.is_same_bug(cause));
         if let Some(cause) = result.cause.as_ref().filter(is_new) {
-            let (number, title) = (schedule.number, options.locale().say(&cause.title()));
-            let line = line_of(cause).unwrap_or_default();
+            let (number, title) = (schedule.number, options.locale().translate(&cause.title()));
+            let line = source_location(cause).unwrap_or_default();
             // A search takes minutes, so report new bugs immediately.
             eprintln!("{name} #{number}: {title}  {line}");
         }
-        search.take(result, spent);
+        search.record(result, spent);
     }
 }
 
 /// Locks a mutex, ignoring poisoning so that the results of the other threads are kept.
-fn lock<T>(of: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
-    of.lock().unwrap_or_else(PoisonError::into_inner)
+fn lock<T>(mutex: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 impl CheckRaft {
@@ -390,18 +406,18 @@ impl CheckRaft {
     }
 }
 
-fn line_of(cause: &Cause) -> Option<String> {
+fn source_location(cause: &Cause) -> Option<String> {
     let code = cause.code()?;
     Some(format!("{}:{}", code.file, code.line))
 }
 
-fn seconds(us: u64) -> String {
+fn format_seconds(us: u64) -> String {
     format!("{}.{:03}", us / 1_000_000, us / 1_000 % 1_000)
 }
 
 /// Formats a bug for the terminal.
 fn format_bug(bug: &Bug, program: &Program, locale: &Locale) -> String {
-    let mut text = format!("{}\n", locale.say(&bug.cause.title()));
+    let mut text = format!("{}\n", locale.translate(&bug.cause.title()));
     // Writing to a `String` cannot fail.
     if let Some(code) = bug.cause.code() {
         let line = program.line(&code.file, code.line).unwrap_or_default();
@@ -411,7 +427,7 @@ fn format_bug(bug: &Bug, program: &Program, locale: &Locale) -> String {
             code.file, code.line, code.function
         );
     }
-    let detail = locale.say(&bug.cause.detail());
+    let detail = locale.translate(&bug.cause.detail());
     if !detail.is_empty() {
         let _ = writeln!(text, "  {detail}");
     }
@@ -420,8 +436,8 @@ fn format_bug(bug: &Bug, program: &Program, locale: &Locale) -> String {
         let _ = write!(
             text,
             "  {sign} {} s  {}",
-            seconds(moment.us),
-            locale.say(&moment.title())
+            format_seconds(moment.us),
+            locale.translate(&moment.title())
         );
         if let Some(code) = &moment.code {
             let _ = write!(text, "  ({}:{} {})", code.file, code.line, code.function);

@@ -8,20 +8,20 @@ use indicatif::{ProgressBar, ProgressStyle};
 #[derive(Debug)]
 pub(crate) struct Progress {
     bar: ProgressBar,
-    end: u64,
+    total: u64,
     done: Cell<u64>,
 }
 
 impl Progress {
-    /// Starts at 0 of `end` items.
-    pub(crate) fn new(end: u64) -> Self {
-        let bar = ProgressBar::new(end);
+    /// Starts at 0 of `total` items.
+    pub(crate) fn new(total: u64) -> Self {
+        let bar = ProgressBar::new(total);
         let template = "{spinner} {elapsed}  {wide_bar} {pos}/{len}  {eta}";
         if let Ok(style) = ProgressStyle::with_template(template) {
             bar.set_style(style);
         }
         let done = Cell::new(0);
-        Self { bar, end, done }
+        Self { bar, total, done }
     }
 
     /// Marks one more item as done.
@@ -29,9 +29,9 @@ impl Progress {
         let done = self.done.get() + 1;
         self.done.set(done);
         self.bar.inc(1);
-        let tenths = |done: u64| u128::from(done) * 10 / u128::from(self.end.max(1));
+        let tenths = |done: u64| u128::from(done) * 10 / u128::from(self.total.max(1));
         if self.bar.is_hidden() && tenths(done) > tenths(done - 1) {
-            println!("  {done} of {}", self.end);
+            println!("  {done} of {}", self.total);
         }
     }
 

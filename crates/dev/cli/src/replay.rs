@@ -17,15 +17,15 @@ pub(crate) struct Replay {
 
 /// Replays a recording and fails at the first divergence.
 pub(crate) fn run(options: &Replay) -> Result<()> {
-    let replayed = again(options)?;
+    let replayed = replay_file(options)?;
     for end in &replayed.segments {
-        print(end);
+        print_segment_end(end);
     }
     println!("every output of every store matches the recording");
     Ok(())
 }
 
-fn again(options: &Replay) -> Result<Replayed> {
+fn replay_file(options: &Replay) -> Result<Replayed> {
     let file = options.file.display();
     let bytes = std::fs::read(&options.file).with_context(|| format!("cannot read {file}"))?;
     let recording = Recording::decode(&bytes).with_context(|| format!("cannot read {file}"))?;
@@ -33,14 +33,14 @@ fn again(options: &Replay) -> Result<Replayed> {
         .with_context(|| format!("the replay of {file} does not match the recording"))
 }
 
-fn print(end: &SegmentEnd) {
+fn print_segment_end(end: &SegmentEnd) {
     println!(
         "segment {}: {} events, clock at {}, run {:016x}, conductor {:016x}",
         end.event.segment, end.event.seq, end.now, end.run, end.conductor
     );
     for store in &end.stores {
         println!(
-            "  {} (life {}): state {:016x}",
+            "  {} (incarnation {}): state {:016x}",
             store.store, store.incarnation, store.state
         );
     }
@@ -54,36 +54,37 @@ mod tests {
 
     use super::*;
 
-    fn with_file<T>(name: &str, bytes: &[u8], use_it: impl FnOnce(Replay) -> T) -> T {
+    fn with_file<T>(name: &str, bytes: &[u8], f: impl FnOnce(Replay) -> T) -> T {
         let file = std::env::temp_dir().join(format!("xtask-{}-{name}", std::process::id()));
-        std::fs::write(&file, bytes).expect("the temporary folder takes files");
-        let used = use_it(Replay { file: file.clone() });
-        std::fs::remove_file(file).expect("it was just written");
-        used
+        std::fs::write(&file, bytes).expect("failed to write temp file");
+        let result = f(Replay { file: file.clone() });
+        std::fs::remove_file(file).expect("failed to remove temp file");
+        result
     }
 
-    fn story() -> Simulation<Server> {
+    fn simulate() -> Simulation<Server> {
         let until = VirtualTime::new(8_000_000);
-        let mut story = Simulation::new(simulator::random_config(11, until));
-        story.run_ms(5_000);
-        story.reload();
-        story.run_ms(5_000);
-        story
+        let mut sim = Simulation::new(simulator::random_config(11, until));
+        sim.run_ms(5_000);
+        sim.reload();
+        sim.run_ms(5_000);
+        sim
     }
 
     #[test]
     fn replays_run_with_faults_and_reload() {
-        let mut story = story();
-        let end = story.end();
-        let bytes = story.recording().to_vec();
-        let replayed = with_file("story", &bytes, |options| again(&options)).expect("equal");
+        let mut sim = simulate();
+        let end = sim.end();
+        let bytes = sim.recording().to_vec();
+        let replayed = with_file("recording", &bytes, |options| replay_file(&options))
+            .expect("replay should match");
         assert_eq!(replayed.segments.len(), 2);
         assert_eq!(replayed.segments.last(), Some(&end));
     }
 
     #[test]
     fn detects_corrupted_recording() {
-        let mut bytes = story().recording().to_vec();
+        let mut bytes = simulate().recording().to_vec();
         let middle = bytes.len() / 2;
         bytes[middle] ^= 1;
         let result = with_file("changed", &bytes, |options| run(&options));
@@ -93,7 +94,7 @@ mod tests {
     #[test]
     fn rejects_invalid_file() {
         let result = with_file("other", b"not one", |options| run(&options));
-        let error = result.expect_err("no recording");
+        let error = result.expect_err("must fail");
         assert!(
             format!("{error:#}").contains("not a recording"),
             "{error:#}"

@@ -48,25 +48,24 @@ pub(crate) struct Soak {
 /// Fails if an invariant was violated or a coverage threshold was missed.
 pub(crate) fn run(options: &Soak) -> Result<()> {
     if let Some(name) = options.rule {
-        must_run_in(options.profile, &bug(name))?;
+        ensure_profile_supports(options.profile, &injected_bug(name))?;
     }
-    let totals = run::all(options);
-    println!("\n{}", document::table(&totals));
-    let out = options.out.clone().map_or_else(default_out, Ok)?;
-    let json = format!("{:#}\n", document::json(&totals, options)?);
+    let totals = run::run_seeds(options);
+    println!("\n{}", document::format_table(&totals));
+    let out = options.out.clone().map_or_else(default_output_path, Ok)?;
+    let json = format!("{:#}\n", document::to_json(&totals, options)?);
     std::fs::write(&out, json).with_context(|| format!("cannot write {}", out.display()))?;
     println!("written to {}", out.display());
     check_totals(&totals)
 }
 
-fn default_out() -> Result<PathBuf> {
+fn default_output_path() -> Result<PathBuf> {
     // Read at run time, because clones may share a target directory.
     let package = std::env::var_os("CARGO_MANIFEST_DIR")
         .map_or_else(|| PathBuf::from(env!("CARGO_MANIFEST_DIR")), PathBuf::from);
-    let folder = package.join("../../../target");
-    std::fs::create_dir_all(&folder)
-        .with_context(|| format!("cannot create {}", folder.display()))?;
-    Ok(folder.join("soak.json"))
+    let dir = package.join("../../../target");
+    std::fs::create_dir_all(&dir).with_context(|| format!("cannot create {}", dir.display()))?;
+    Ok(dir.join("soak.json"))
 }
 
 fn parse_profile(name: &str) -> Result<Profile> {
@@ -90,7 +89,9 @@ fn check_totals(totals: &Totals) -> Result<()> {
 }
 
 fn parse_range(text: &str) -> Result<Range<u64>> {
-    let (from, to) = text.split_once("..").context("two numbers: A..B")?;
+    let (from, to) = text
+        .split_once("..")
+        .context("expected a range such as 0..100")?;
     let number = |text: &str| {
         text.parse::<u64>()
             .with_context(|| format!("`{text}` is not a valid seed"))
@@ -112,21 +113,21 @@ fn find_rule(name: &str) -> Result<&'static str> {
 }
 
 /// Fails if the profile cannot exercise the bug.
-fn must_run_in(profile: Profile, bug: &InjectedBug) -> Result<()> {
+fn ensure_profile_supports(profile: Profile, bug: &InjectedBug) -> Result<()> {
     if bug.runs_in(profile) {
         return Ok(());
     }
-    let fit = Profile::VARIANTS.iter().filter(|it| bug.runs_in(**it));
-    let fit: Vec<String> = fit.map(Profile::to_string).collect();
-    let (name, fit) = (bug.name, fit.join(", "));
-    bail!("the profile `{profile}` does not support the bug `{name}`; use one of: {fit}")
+    let supported = Profile::VARIANTS.iter().filter(|it| bug.runs_in(**it));
+    let supported: Vec<String> = supported.map(Profile::to_string).collect();
+    let (name, supported) = (bug.name, supported.join(", "));
+    bail!("the profile `{profile}` does not support the bug `{name}`; use one of: {supported}")
 }
 
 /// Returns the injected bug with this name. Raft bugs also apply to stores.
-fn bug(name: &'static str) -> InjectedBug {
-    let raft = mutants::find(name).map(|broken| InjectedRaftBug {
-        preset: broken.preset,
-        rules: broken.rules,
+fn injected_bug(name: &'static str) -> InjectedBug {
+    let raft = mutants::find(name).map(|mutant| InjectedRaftBug {
+        preset: mutant.preset,
+        rules: mutant.rules,
     });
     InjectedBug {
         name,

@@ -5,27 +5,33 @@ use std::process::Command;
 use mutants::RULE_REGISTRIES;
 use scenario::Scenario;
 
-const WEEK: &str =
+const EXERCISE_PREFIX: &str =
     "settings = { stores = 3 }\nallow = 'crash'\nbefore = ['campaign S1', 'leads(S1)'";
 
 /// Returns the share link of a submission that runs `lines` after the exercise's setup.
-fn link(lines: &str) -> String {
-    let scenario = Scenario::read("file", &format!("{WEEK}, {lines}]")).expect("a scenario");
-    let (recording, _) = scenario::run(&scenario, RULE_REGISTRIES, |_| ()).expect("a run");
+fn share_link(lines: &str) -> String {
+    let scenario = Scenario::read("file", &format!("{EXERCISE_PREFIX}, {lines}]"))
+        .expect("scenario should parse");
+    let (recording, _) =
+        scenario::run(&scenario, RULE_REGISTRIES, |_| ()).expect("scenario should run");
     let fragment = protocol::link::fragment(&recording.encode_link());
     format!("https://course.example/{fragment}")
 }
 
 #[test]
 fn preserves_list_order_and_sets_exit_code() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let write = |name, text| std::fs::write(folder.path().join(name), text).expect("a file");
-    let solved = format!("Ada,{}\n", link("'crash S1', 'leads(S2|S3)', 'run 20 s'"));
-    let (idle, cheated) = (
-        link("'run 1 s'"),
-        link("'run 100 ms', 'transfer S2', 'leads(S2)'"),
+    let dir = tempfile::tempdir().expect("failed to create temp dir");
+    let write =
+        |name, text| std::fs::write(dir.path().join(name), text).expect("failed to write file");
+    let solved = format!(
+        "Ada,{}\n",
+        share_link("'crash S1', 'leads(S2|S3)', 'run 20 s'")
     );
-    write("week5.toml", format!("{WEEK}]"));
+    let (idle, cheated) = (
+        share_link("'run 1 s'"),
+        share_link("'run 100 ms', 'transfer S2', 'leads(S2)'"),
+    );
+    write("week5.toml", format!("{EXERCISE_PREFIX}]"));
     write("all.csv", format!("{solved}Bob,{idle}\nEve,{cheated}\n"));
     write("cut.csv", format!("{solved}Bob,{}\n", &idle[..60]));
     write("one.csv", solved);
@@ -42,7 +48,7 @@ fn preserves_list_order_and_sets_exit_code() {
         ("week5.toml", "whole", 2, ""),
     ] {
         let output = Command::new(env!("CARGO_BIN_EXE_cli"))
-            .current_dir(folder.path())
+            .current_dir(dir.path())
             .args([
                 "check-links",
                 list,
@@ -52,7 +58,7 @@ fn preserves_list_order_and_sets_exit_code() {
                 goal,
             ])
             .output()
-            .expect("the program runs");
+            .expect("failed to run the CLI");
         let table = String::from_utf8_lossy(&output.stdout);
         let found = table.lines().filter_map(|line| line.split('\t').nth(1));
         assert_eq!(found.collect::<Vec<_>>().join(","), verdicts, "{table}");

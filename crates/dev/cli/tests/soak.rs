@@ -3,7 +3,7 @@
 use std::process::{Command, Output};
 
 /// Runs a `cargo xtask` command line in a shell at the workspace root.
-fn shell(line: &str) -> Output {
+fn run_shell(line: &str) -> Output {
     let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../../..");
     // Use the binary built for this test, because Cargo would rebuild it.
     let line = line.replacen("cargo xtask", env!("CARGO_BIN_EXE_cli"), 1);
@@ -13,33 +13,37 @@ fn shell(line: &str) -> Output {
         .current_dir(root)
         .args(["-c", &line])
         .output();
-    std::fs::remove_file(out).expect("a soak writes its file");
-    output.expect("a shell")
+    std::fs::remove_file(out).expect("soak should write its output file");
+    output.expect("failed to run sh")
 }
 
 /// Runs a soak with an injected bug, then runs the reproduction command of the first failure.
 fn find_and_reproduce(profile: &str, seeds: &str, rule: &str) {
-    let hunt = format!("cargo xtask soak --seeds {seeds} --profile {profile} --rule {rule}");
-    let found = shell(&hunt);
+    let search = format!("cargo xtask soak --seeds {seeds} --profile {profile} --rule {rule}");
+    let found = run_shell(&search);
     assert!(!found.status.success(), "the injected bug was not found");
     let text = String::from_utf8_lossy(&found.stdout).into_owned();
     let mut lines = text.lines();
     let is_failure = |line: &str| line.starts_with("seed ") && line.contains(" in R");
     let failure = lines.find(|line| is_failure(line));
-    let failure = failure.unwrap_or_else(|| panic!("no failure in one line:\n{text}"));
-    let command = lines.next().expect("a command follows").trim().to_owned();
+    let failure = failure.unwrap_or_else(|| panic!("no failure line in the output:\n{text}"));
+    let command = lines
+        .next()
+        .expect("a command should follow the failure")
+        .trim()
+        .to_owned();
     assert!(
         command.starts_with("cargo xtask soak --seeds "),
         "{command}"
     );
-    let again = shell(&command);
-    assert!(!again.status.success());
-    let text = String::from_utf8_lossy(&again.stdout).into_owned();
+    let rerun = run_shell(&command);
+    assert!(!rerun.status.success());
+    let text = String::from_utf8_lossy(&rerun.stdout).into_owned();
     let mut lines = text.lines().skip_while(|line| *line != failure);
     assert_eq!(lines.next(), Some(failure), "{text}");
     assert_eq!(lines.next().map(str::trim), Some(command.as_str()));
     let steps = lines.take_while(|line| line.starts_with("    ")).count();
-    assert!(steps > 2, "only {steps} steps lead there:\n{text}");
+    assert!(steps > 2, "the trace has only {steps} steps:\n{text}");
 }
 
 #[test]
@@ -52,7 +56,7 @@ fn printed_command_reproduces_failure_with_trace() {
 #[test]
 fn shrunk_run_violates_the_same_invariant() {
     let seed = "cargo xtask soak --seeds 0..1 --profile store --rule applies_once_more";
-    let output = shell(&format!("{seed} --shrink"));
+    let output = run_shell(&format!("{seed} --shrink"));
     let text = String::from_utf8_lossy(&output.stdout).into_owned();
     let mut lines = text
         .lines()

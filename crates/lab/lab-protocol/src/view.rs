@@ -169,7 +169,7 @@ pub struct Run {
     pub card: Card,
     pub panels: Vec<Panel>,
     /// The server that *Why?* asks about.
-    pub asked_server: Option<u32>,
+    pub why_server: Option<u32>,
     /// For each server, the persisted values that differ from those in memory.
     pub unsaved: Vec<(u32, Vec<Span>)>,
 }
@@ -274,7 +274,7 @@ pub struct Client {
     pub panic: Option<String>,
     pub stores: Vec<u32>,
     /// The maximum length of a key or value.
-    pub input_max: u32,
+    pub max_input_len: u32,
     /// Newest first.
     pub operations: Vec<Operation>,
 }

@@ -1,19 +1,19 @@
 //! The crashes, restarts and link cuts of a run, which are marked on the timeline.
 
 use trace::Line;
-use types::{action::Action, frame::Happening, sorted::SortedSet};
+use types::{action::Action, frame::TimelineItem, sorted::SortedSet};
 
 use crate::{
-    message::{event, store},
+    message::{event_id, store_id},
     run::{Place, TraceRun},
 };
 
 /// Maximum number of actions reported. The most recent ones are kept.
-const ACTIONS_MAX: usize = 400;
+const MAX_ACTIONS: usize = 400;
 
 impl TraceRun {
     /// Returns the actions, oldest first. The initial start of a server is not an action.
-    pub(crate) fn actions(&self) -> Vec<Happening> {
+    pub(crate) fn actions(&self) -> Vec<TimelineItem> {
         let mut actions = Vec::new();
         let mut blocked = SortedSet::new();
         let mut started = SortedSet::new();
@@ -22,15 +22,15 @@ impl TraceRun {
                 // A store has several peers, and a split starts new ones.
                 Some(Line::Crash { .. } | Line::Start { .. }) if self.has_stores() => continue,
                 Some(Line::Crash { server, .. }) => Action::Crash {
-                    store: store(server),
+                    store: store_id(server),
                 },
                 Some(Line::Start { server, .. }) if !started.insert(server) => Action::Start {
-                    store: store(server),
+                    store: store_id(server),
                 },
                 Some(Line::Link {
                     from, to, is_up, ..
                 }) if from != to => {
-                    let link = (store(from), store(to));
+                    let link = (store_id(from), store_id(to));
                     let is_new = match is_up {
                         true => blocked.remove(&link),
                         false => blocked.insert(link),
@@ -48,21 +48,24 @@ impl TraceRun {
                 }
                 _ => continue,
             };
-            let event = event(place);
+            let event = event_id(place);
             let at = self.moment(place + 1).now;
-            actions.push(Happening::Act { at, event, action });
+            actions.push(TimelineItem::Act { at, event, action });
         }
         actions.extend(self.store_actions());
         actions.sort_by_key(|action| match action {
-            Happening::Act { at, .. } => Some(*at),
+            TimelineItem::Act { at, .. } => Some(*at),
             _ => None,
         });
-        let surplus = actions.len().saturating_sub(ACTIONS_MAX);
+        let surplus = actions.len().saturating_sub(MAX_ACTIONS);
         actions.split_off(surplus)
     }
 
-    fn is_same_cut(&self, place: Place, last: Option<&Happening>) -> bool {
+    fn is_same_cut(&self, place: Place, last: Option<&TimelineItem>) -> bool {
         let now = self.moment(place + 1).now;
-        matches!(last, Some(Happening::Act { at, action: Action::Block { .. }, .. }) if *at == now)
+        matches!(
+            last,
+            Some(TimelineItem::Act { at, action: Action::Block { .. }, .. }) if *at == now
+        )
     }
 }

@@ -14,7 +14,7 @@ use crate::{
 };
 
 /// Servers started without a test.
-const SERVERS: OtherRun = OtherRun::Servers {
+const INTERACTIVE_SERVERS: OtherRun = OtherRun::Servers {
     servers: 5,
     // Long enough to see a message travel.
     delay_us: 20_000,
@@ -45,13 +45,13 @@ impl Controller {
 
     /// Sets the program that runs when the user controls the servers.
     pub fn set_program(&mut self, program: UserProgram) {
-        self.player.take_program(program);
+        self.player.set_program(program);
     }
 
     /// Handles a request from the page and returns a task for the caller, if any.
-    pub fn request(&mut self, request: ToLab) -> Option<Task> {
+    pub fn handle_request(&mut self, request: ToLab) -> Option<Task> {
         match request {
-            ToLab::Command(Command::Why(topic)) => self.state.ask(topic, self.player.trace()),
+            ToLab::Command(Command::Why(topic)) => self.state.explain(topic, self.player.trace()),
             ToLab::Command(Command::Save { with_output }) => {
                 let file = self.state.save(with_output, self.player.trace());
                 self.replies.extend(file);
@@ -80,7 +80,7 @@ impl Controller {
                     self.replies.push(FromLab::Close);
                 }
                 Effect::BackToLog => self.replies.push(FromLab::BackToLog),
-                Effect::Watch(watch, lines) => self.watch(watch, lines),
+                Effect::Watch(watch, lines) => self.open_run(watch, lines),
             }
         }
         self.flush();
@@ -93,12 +93,12 @@ impl Controller {
         (self.send)(std::mem::take(&mut self.replies));
     }
 
-    fn watch(&mut self, watch: Watch, lines: Vec<u8>) {
+    fn open_run(&mut self, watch: Watch, lines: Vec<u8>) {
         self.run += 1;
         let run = if watch.is_live {
             // The student's code may never return, so the page gets its back button first.
             self.flush();
-            SERVERS
+            INTERACTIVE_SERVERS
         } else {
             OtherRun::Trace {
                 lines,
@@ -108,10 +108,10 @@ impl Controller {
                 schedule: watch.schedule,
             }
         };
-        let result = self.player.watch(run);
+        let result = self.player.open_run(run);
         self.select(watch.server);
         if let Ok(result) = &result {
-            self.follow(result);
+            self.sync_panels(result);
         }
         let watch = Watch {
             run: self.run,
@@ -121,19 +121,19 @@ impl Controller {
         // The page draws the stage while a long trace is indexed for the panels.
         self.flush();
         if let Some(shown) = self.state.staged() {
-            shown.read(self.player.trace());
+            shown.index_trace(self.player.trace());
         }
     }
 
     fn on_stage(&mut self, request: StageRequest) {
         match request {
             StageRequest::Conductor(message) => {
-                let answer = self.player.answer(*message);
-                if let Some(FromConductor::Replay { result: Ok(it), .. }) = &answer {
-                    self.follow(it);
+                let response = self.player.handle_message(*message);
+                if let Some(FromConductor::Replay { result: Ok(it), .. }) = &response {
+                    self.sync_panels(it);
                 }
-                let answer = answer.map(Box::new).map(FromLab::Conductor);
-                self.replies.extend(answer);
+                let response = response.map(Box::new).map(FromLab::Conductor);
+                self.replies.extend(response);
             }
             StageRequest::Select(server) => self.select(server),
             StageRequest::Close => self.state.leave_stage(),
@@ -147,7 +147,7 @@ impl Controller {
     }
 
     /// Moves the panels to the frame of a result.
-    fn follow(&mut self, result: &ReplayResult) {
+    fn sync_panels(&mut self, result: &ReplayResult) {
         let (Some(shown), Some(frame)) = (self.state.staged(), &result.frame) else {
             return;
         };
@@ -156,10 +156,10 @@ impl Controller {
         if self.player.is_live() {
             // The page requests new timeline frames after each action, which may have rewritten the
             // run.
-            if !result.film.is_empty() || !shown.is_by_hand {
+            if !result.frames.is_empty() || !shown.is_taken_over {
                 shown.take_over();
             }
-            shown.read(self.player.trace());
+            shown.index_trace(self.player.trace());
         }
     }
 }

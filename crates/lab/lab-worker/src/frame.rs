@@ -4,8 +4,8 @@ use bytes::Bytes;
 use trace::from_hex;
 use types::{
     frame::{
-        ARRIVED_SHOWN, ENTRIES_SHOWN, Frame, LOST_SHOWN_US, Life, LostMessage, MessageFrame, Pace,
-        RegionFrame, StoreFrame,
+        Frame, LOST_RETENTION_US, LostMessage, MAX_FRAME_ARRIVALS, MAX_FRAME_ENTRIES, MessageFrame,
+        Pace, ProcessStatus, RegionFrame, StoreFrame,
     },
     id::{Incarnation, PeerId, RegionId},
     raft::{EntryBrief, EntryKind, LogIndex, LogPosition, Preset, Role, Term},
@@ -18,13 +18,13 @@ use types::{
 };
 
 use crate::{
-    message::{INSTANT_US, event, index, safe, store},
+    message::{INSTANT_US, clamp_safe, event_id, log_index, store_id},
     run::{MessageRecord, Place, TraceRun},
     world::{Group, Server, World},
 };
 
 /// Number of entries included on each side of the run's focused entry.
-const AROUND: u64 = 9;
+const CONTEXT_ENTRIES: u64 = 9;
 
 /// A moment of a run: a trace position and a time. Time can advance without new trace lines.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -38,16 +38,16 @@ impl TraceRun {
     pub(crate) fn moment(&self, place: Place) -> At {
         At {
             place,
-            now: VirtualTime::new(safe(self.us(place))),
+            now: VirtualTime::new(clamp_safe(self.us(place))),
         }
     }
 
     /// The frame at `at`, including the messages that arrived after `since`.
     pub(crate) fn frame(&self, at: At, since: Place, group: u32) -> Frame {
         let world = self.world(at.place);
-        let mut frame = self.draw(&world, at, group);
-        self.draw_messages(&mut frame, &world, at, since);
-        self.draw_entries(&mut frame, &world, group);
+        let mut frame = self.base_frame(&world, at, group);
+        self.add_messages(&mut frame, &world, at, since);
+        self.add_entries(&mut frame, &world, group);
         // The page animates a message from its send and due times, so give instant messages a
         // duration.
         for message in &mut frame.messages {
@@ -61,46 +61,48 @@ impl TraceRun {
     }
 
     /// Adds in-flight messages, lost messages, and those that arrived after `since`.
-    pub(crate) fn draw_messages(&self, frame: &mut Frame, world: &World, at: At, since: Place) {
-        let ways = world.flying.iter().map(|way| &self.ways[*way]);
-        frame.messages = ways.filter_map(|way| self.flying(way, at)).collect();
-        frame.lost = self.lost_before(at);
-        frame.arrived = self.arrived(since, at.place);
+    pub(crate) fn add_messages(&self, frame: &mut Frame, world: &World, at: At, since: Place) {
+        let ways = world.in_flight.iter().map(|record| &self.records[*record]);
+        frame.messages = ways
+            .filter_map(|record| self.in_flight_frame(record, at))
+            .collect();
+        frame.lost = self.recently_lost(at);
+        frame.arrived = self.arrived_between(since, at.place);
     }
 
-    fn draw_entries(&self, frame: &mut Frame, world: &World, group: u32) {
+    fn add_entries(&self, frame: &mut Frame, world: &World, group: u32) {
         let servers = world
             .groups
             .get(&group)
             .map_or(&[][..], |group| &group.servers);
         for (id, store) in self.stores().iter().zip(&mut frame.stores) {
             let server = servers.get(*id as usize);
-            store.entries = server.map_or_else(Vec::new, |server| entries(server, self.entry));
+            store.entries = server.map_or_else(Vec::new, |server| entry_briefs(server, self.entry));
         }
     }
 
     /// The frame of a known state, without messages and entries.
-    pub(crate) fn draw(&self, world: &World, at: At, group: u32) -> Frame {
+    pub(crate) fn base_frame(&self, world: &World, at: At, group: u32) -> Frame {
         let regions: Vec<RegionFrame> = world
             .groups
             .iter()
             .filter(|(_, group)| group.servers.iter().any(|server| server.starts > 0))
-            .map(|(id, group)| draw_region(*id, group))
+            .map(|(id, group)| region_frame(*id, group))
             .collect();
         let shown = regions.iter().find(|one| one.region.id == region_id(group));
-        let region = shown.map_or_else(|| no_region(group), |one| one.region.clone());
+        let region = shown.map_or_else(|| placeholder_region(group), |one| one.region.clone());
         let servers = world.groups.get(&group).map(|group| &group.servers);
         let stores = self.stores().iter().map(|id| {
             let server = servers.and_then(|servers| servers.get(*id as usize));
-            let mut frame = draw_server(*id, server.unwrap_or(&Server::default()));
-            frame.regions = count(world, *id, |server| server.starts > 0);
-            frame.roles = roles(world, *id);
-            if frame.life == Life::Starting && frame.regions > 0 {
+            let mut frame = store_frame(*id, server.unwrap_or(&Server::default()));
+            frame.regions = count_peers(world, *id, |server| server.starts > 0);
+            frame.roles = peer_roles(world, *id);
+            if frame.life == ProcessStatus::Starting && frame.regions > 0 {
                 // The store is running but has no peer of this region.
                 frame.peer = None;
-                frame.life = match count(world, *id, |server| server.is_up) {
-                    0 => Life::Crashed,
-                    _ => Life::Up,
+                frame.life = match count_peers(world, *id, |server| server.is_up) {
+                    0 => ProcessStatus::Crashed,
+                    _ => ProcessStatus::Up,
                 };
             }
             frame
@@ -108,7 +110,7 @@ impl TraceRun {
 
         let ways = world.blocked.iter();
         let mut frame = Frame {
-            event: event(at.place),
+            event: event_id(at.place),
             now: at.now,
             run_hash: 0,
             pace: Pace::default(),
@@ -125,7 +127,9 @@ impl TraceRun {
             lost: Vec::new(),
             cut: Vec::new(),
             links: Vec::new(),
-            blocked: ways.map(|(from, to)| (store(*from), store(*to))).collect(),
+            blocked: ways
+                .map(|(from, to)| (store_id(*from), store_id(*to)))
+                .collect(),
             operations: Vec::new(),
             logged: Vec::new(),
             load: LoadFrame::default(),
@@ -135,45 +139,54 @@ impl TraceRun {
             admin: Vec::new(),
             arrived: Vec::new(),
         };
-        self.draw_stores(&mut frame, world);
+        self.add_stores(&mut frame, world);
         frame
     }
 
     /// The messages that arrived or were lost between two positions, in order.
-    fn ended(&self, from: Place, to: Place) -> impl DoubleEndedIterator<Item = &MessageRecord> {
+    fn ended_between(
+        &self,
+        from: Place,
+        to: Place,
+    ) -> impl DoubleEndedIterator<Item = &MessageRecord> {
         let first = self.ends.partition_point(|(place, _)| *place < from);
         let last = self.ends.partition_point(|(place, _)| *place < to);
         let ends = self.ends[first..last.max(first)].iter();
-        ends.map(|(_, way)| &self.ways[*way])
+        ends.map(|(_, record)| &self.records[*record])
     }
 
-    fn arrived(&self, from: Place, to: Place) -> Vec<MessageFrame> {
-        let arrived = self.ended(from, to).filter(|way| way.loss.is_none());
-        let newest = arrived.rev().take(ARRIVED_SHOWN);
-        let mut newest: Vec<_> = newest.filter_map(|way| self.message(way)).collect();
+    fn arrived_between(&self, from: Place, to: Place) -> Vec<MessageFrame> {
+        let arrived = self
+            .ended_between(from, to)
+            .filter(|record| record.loss.is_none());
+        let newest = arrived.rev().take(MAX_FRAME_ARRIVALS);
+        let mut newest: Vec<_> = newest
+            .filter_map(|record| self.message_frame(record))
+            .collect();
         newest.reverse();
         newest
     }
 
-    fn lost_before(&self, at: At) -> Vec<LostMessage> {
-        let first = at.now.get().saturating_sub(LOST_SHOWN_US);
-        let lost = self.ended(0, at.place).rev();
+    fn recently_lost(&self, at: At) -> Vec<LostMessage> {
+        let first = at.now.get().saturating_sub(LOST_RETENTION_US);
+        let lost = self.ended_between(0, at.place).rev();
         // Trace order is chronological.
-        let lost = lost.take_while(|way| way.end.is_some_and(|(_, us)| us >= first));
+        let lost = lost.take_while(|record| record.end.is_some_and(|(_, us)| us >= first));
         // Multiple losses on one link would overlap on screen.
         let mut links = SortedSet::new();
-        let lost = lost.filter(|way| way.loss.is_some() && links.insert((way.from, way.to)));
-        let mut lost: Vec<_> = lost.filter_map(|way| self.lost(way)).collect();
+        let lost =
+            lost.filter(|record| record.loss.is_some() && links.insert((record.from, record.to)));
+        let mut lost: Vec<_> = lost.filter_map(|record| self.lost_frame(record)).collect();
         lost.reverse();
         lost
     }
 }
 
 /// Counts the peers on `store` that match a predicate.
-fn count(world: &World, store: u32, is_it: impl Fn(&Server) -> bool) -> u64 {
+fn count_peers(world: &World, store: u32, is_match: impl Fn(&Server) -> bool) -> u64 {
     let groups = world.groups.values();
     let peers = groups.filter_map(|group| group.servers.get(store as usize));
-    peers.filter(|server| is_it(server)).count() as u64
+    peers.filter(|server| is_match(server)).count() as u64
 }
 
 /// Maps a Raft group to a region ID. The servers of a lab are shown as region 1.
@@ -182,7 +195,7 @@ pub(crate) fn region_id(group: u32) -> RegionId {
 }
 
 /// A placeholder region for a group without metadata.
-fn no_region(group: u32) -> Region {
+fn placeholder_region(group: u32) -> Region {
     Region {
         id: region_id(group),
         start: Bytes::new(),
@@ -192,7 +205,7 @@ fn no_region(group: u32) -> Region {
     }
 }
 
-fn draw_region(id: u32, group: &Group) -> RegionFrame {
+fn region_frame(id: u32, group: &Group) -> RegionFrame {
     let servers = || (0..).zip(&group.servers);
     let leaders = servers().filter(|(_, server)| server.is_up && server.state.is_leader());
     let leader = leaders.max_by_key(|(_, server)| server.state.term);
@@ -203,24 +216,26 @@ fn draw_region(id: u32, group: &Group) -> RegionFrame {
             start: from_hex(&group.keys.0).into(),
             end: from_hex(&group.keys.1).into(),
             epoch: RegionEpoch {
-                conf_ver: safe(conf_ver),
-                version: safe(version),
+                conf_ver: clamp_safe(conf_ver),
+                version: clamp_safe(version),
             },
-            peers: peers.map(|(id, _)| peer(id)).collect(),
-            ..no_region(id)
+            peers: peers.map(|(id, _)| peer_meta(id)).collect(),
+            ..placeholder_region(id)
         },
-        leader: leader.map(|(id, _)| store(id)),
-        term: Term::new(safe(leader.map_or(0, |(_, server)| server.state.term))),
+        leader: leader.map(|(id, _)| store_id(id)),
+        term: Term::new(clamp_safe(
+            leader.map_or(0, |(_, server)| server.state.term),
+        )),
         size: None,
         learners: Vec::new(),
         joint: None,
     }
 }
 
-fn peer(id: u32) -> PeerMeta {
+fn peer_meta(id: u32) -> PeerMeta {
     PeerMeta {
         id: PeerId::new(u64::from(id)),
-        store: store(id),
+        store: store_id(id),
     }
 }
 
@@ -233,7 +248,7 @@ fn role(server: &Server) -> Role {
 }
 
 /// The regions with a peer on a store, and the role of each peer.
-fn roles(world: &World, store: u32) -> Vec<(RegionId, Role)> {
+fn peer_roles(world: &World, store: u32) -> Vec<(RegionId, Role)> {
     let peers = world.groups.iter().filter_map(|(id, group)| {
         let server = group.servers.get(store as usize)?;
         (server.starts > 0).then(|| (region_id(*id), role(server)))
@@ -241,73 +256,74 @@ fn roles(world: &World, store: u32) -> Vec<(RegionId, Role)> {
     peers.collect()
 }
 
-fn draw_server(id: u32, server: &Server) -> StoreFrame {
+fn store_frame(id: u32, server: &Server) -> StoreFrame {
     let role = role(server);
     let life = match (server.starts, server.is_up) {
-        (0, _) => Life::Starting,
-        (_, true) => Life::Up,
-        (_, false) => Life::Crashed,
+        (0, _) => ProcessStatus::Starting,
+        (_, true) => ProcessStatus::Up,
+        (_, false) => ProcessStatus::Crashed,
     };
     let last_term = server.state.log.reported_term(server.state.log.last);
-    let first = server.first();
+    let first = server.first_index();
     StoreFrame {
-        id: store(id),
+        id: store_id(id),
         life,
         incarnation: Incarnation::new(server.starts),
         rules: None,
         rules_in_force: None,
-        peer: Some(peer(id).id),
+        peer: Some(peer_meta(id).id),
         regions: 1,
         roles: Vec::new(),
         members: None,
         role,
-        term: Term::new(safe(server.state.term)),
-        vote: server.voted_for.map(store),
-        leader: server.leader().map(store),
+        term: Term::new(clamp_safe(server.state.term)),
+        vote: server.voted_for.map(store_id),
+        leader: server.leader().map(store_id),
         truncated: LogPosition {
-            index: index(first - 1),
+            index: log_index(first - 1),
             term: Term::ZERO,
         },
         last: LogPosition {
-            index: index(server.state.log.last),
-            term: Term::new(safe(last_term.unwrap_or(0))),
+            index: log_index(server.state.log.last),
+            term: Term::new(clamp_safe(last_term.unwrap_or(0))),
         },
-        durable: index(server.saved.unwrap_or(server.state.log.last)),
-        commit: index(server.state.commit.unwrap_or(0)),
-        applied: index(server.state.applied.unwrap_or(0)),
+        durable: log_index(server.saved.unwrap_or(server.state.log.last)),
+        commit: log_index(server.state.commit.unwrap_or(0)),
+        applied: log_index(server.state.applied.unwrap_or(0)),
         flushed: LogIndex::ZERO,
         entries: Vec::new(),
         timer: None,
         votes: server
             .votes
             .iter()
-            .map(|(from, yes)| (store(*from), *yes))
+            .map(|(from, granted)| (store_id(*from), *granted))
             .collect(),
         progress: Vec::new(),
         received_at: Vec::new(),
         writing: None,
         writes_per_second: 0,
         disk_full: false,
-        clock_rate: ClockRate::TRUE,
+        clock_rate: ClockRate::NORMAL,
         crashes_at: None,
     }
 }
 
-/// The latest log entries, preceded by those around index `about` unless it is 0.
-fn entries(server: &Server, about: u64) -> Vec<EntryBrief> {
+/// The latest log entries, preceded by those around index `focus` unless it is 0.
+fn entry_briefs(server: &Server, focus: u64) -> Vec<EntryBrief> {
     let log = &server.state.log;
-    let newest = log.last.saturating_sub(ENTRIES_SHOWN as u64 - 1);
-    let first = newest.max(server.first());
-    let around = about.saturating_sub(AROUND)..about.saturating_add(AROUND).min(first);
-    let around = around.filter(|_| about > 0);
+    let newest = log.last.saturating_sub(MAX_FRAME_ENTRIES as u64 - 1);
+    let first = newest.max(server.first_index());
+    let around =
+        focus.saturating_sub(CONTEXT_ENTRIES)..focus.saturating_add(CONTEXT_ENTRIES).min(first);
+    let around = around.filter(|_| focus > 0);
     let entry = |at: u64| {
         Some(EntryBrief {
-            index: index(at),
-            term: Term::new(safe(log.reported_term(at)?)),
+            index: log_index(at),
+            term: Term::new(clamp_safe(log.reported_term(at)?)),
             kind: EntryKind::Normal,
         })
     };
     // The file is untrusted, so cap the number of entries.
-    let all = (first..=log.last).take(ENTRIES_SHOWN);
+    let all = (first..=log.last).take(MAX_FRAME_ENTRIES);
     around.chain(all).filter_map(entry).collect()
 }

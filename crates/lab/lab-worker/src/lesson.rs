@@ -3,17 +3,17 @@
 use lab::Program;
 use lab_protocol::view::SourceLine;
 
-use crate::source::function;
+use crate::source::method_lines;
 
 /// The recorded run. `docs/internals/own-raft.md` explains how to regenerate it.
-pub(crate) const FILE: &str = "own-raft.lesson.run";
+pub(crate) const RUN_FILE: &str = "own-raft.lesson.run";
 /// The functions that the reader searches for the bug.
 const FUNCTIONS: [&str; 3] = ["becomeFollower", "RequestVote", "startElection"];
 /// The prefix of the buggy line, and the line that the trace points to.
-const WRONG: &str = "isUpToDate :=";
-const NAMED: &str = "rf.votedFor = args.CandidateId";
+const BUGGY_LINE_PREFIX: &str = "isUpToDate :=";
+const BLAMED_LINE: &str = "rf.votedFor = args.CandidateId";
 /// The corrected line.
-pub(crate) const CORRECT: &str = "isUpToDate := args.LastLogTerm > rf.lastTerm() ||
+pub(crate) const CORRECTED_LINE: &str = "isUpToDate := args.LastLogTerm > rf.lastTerm() ||
     args.LastLogTerm == rf.lastTerm() &&
     args.LastLogIndex >= rf.lastIndex()";
 
@@ -37,13 +37,13 @@ pub(crate) enum Guess {
 
 /// The source lines to show, grouped by function.
 pub(crate) fn listing(program: &Program) -> Vec<Vec<SourceLine>> {
-    FUNCTIONS.map(|name| function(program, name)).into()
+    FUNCTIONS.map(|name| method_lines(program, name)).into()
 }
 
 /// The line number of the bug.
-pub(crate) fn answer(program: &Program) -> Option<u32> {
+pub(crate) fn buggy_line(program: &Program) -> Option<u32> {
     let mut lines = listing(program).into_iter().flatten();
-    let wrong = lines.find(|line| line.text.trim().starts_with(WRONG));
+    let wrong = lines.find(|line| line.text.trim().starts_with(BUGGY_LINE_PREFIX));
     wrong.map(|line| line.number)
 }
 
@@ -54,8 +54,8 @@ impl Lesson {
         let mut lines = listing(program).into_iter().flatten();
         let line = lines.find(|line| line.number == number)?;
         let guess = match line.text.trim() {
-            text if text.starts_with(WRONG) => Guess::Found,
-            text if text == NAMED || text.contains("isUpToDate") => Guess::Near,
+            text if text.starts_with(BUGGY_LINE_PREFIX) => Guess::Found,
+            text if text == BLAMED_LINE || text.contains("isUpToDate") => Guess::Near,
             _ => Guess::Missed,
         };
         Some((number, guess))
@@ -72,8 +72,8 @@ mod tests {
 
     #[test]
     fn only_buggy_line_is_accepted_as_answer() {
-        let run = SavedRun::read(RUN).expect("record it again, as docs/internals/own-raft.md says");
-        let cause = run.result.cause.expect("it breaks a rule");
+        let run = SavedRun::read(RUN).expect("stale run; see docs/internals/own-raft.md");
+        let cause = run.result.cause.expect("run should have a cause");
         assert_eq!(cause.kind().key, "summary-older-log");
         let program = Program {
             files: run.files,
@@ -86,9 +86,12 @@ mod tests {
         let lines = listing(&program).into_iter().flatten();
         let found = lines.filter(|line| guess(line.number) == Some(Guess::Found));
         let found: Vec<u32> = found.map(|line| line.number).collect();
-        assert_eq!(found, [answer(&program).expect("a wrong line")]);
-        let named = cause.code().expect("a line").line;
-        assert_eq!(guess(named), Some(Guess::Near));
+        assert_eq!(
+            found,
+            [buggy_line(&program).expect("buggy line should exist")]
+        );
+        let blamed = cause.code().expect("cause should have a location").line;
+        assert_eq!(guess(blamed), Some(Guess::Near));
         assert!(listing(&program).iter().all(|lines| lines.len() > 3));
     }
 }

@@ -1,9 +1,11 @@
 //! Interactive control of the user's servers: translates UI actions into orders for the program.
 
-use lab::{Begin, COMMAND_MAX, Live, Machine, MessageOrder, Order, Program, RefusedOrder, Stopped};
+use lab::{
+    Begin, Live, MAX_COMMAND_LEN, Machine, MessageOrder, Order, OrderError, Program, Stopped,
+};
 use types::{
-    action::{Acted, Action, DELAY_MS_MAX, MessageAction, Misuse, OperationId},
-    event::{EventId, MadeBy},
+    action::{Action, ActionOutcome, MAX_DELAY_MS, MessageAction, Misuse, OperationId},
+    event::{EventId, OutputId},
     id::StoreId,
     raft::{LogIndex, Term},
     store::Command,
@@ -13,20 +15,20 @@ use types::{
 
 use crate::{
     frame::{At, region_id},
-    message::{safe, store},
+    message::{clamp_safe, store_id},
     run::{Place, TraceRun},
 };
 
 /// The playground settings that apply to the user's servers: maximum latency and message loss rate.
-const LATENCY: &str = "latency_ms_max";
-const LOSS: &str = "loss_permille";
+const LATENCY_SETTING: &str = "latency_ms_max";
+const LOSS_SETTING: &str = "loss_permille";
 
 /// How long the servers run after an action, so that its first effects are visible.
-const AFTER_US: u64 = 1_000;
+const SETTLE_US: u64 = 1_000;
 /// Maximum duration of a step in which nothing happens.
-const STEP_US_MAX: u64 = 2_000_000;
+const MAX_STEP_US: u64 = 2_000_000;
 /// Timeout for a TinyKV store to start or stop.
-const STORE_US_MAX: u64 = 5_000_000;
+const STORE_TIMEOUT_US: u64 = 5_000_000;
 
 /// The user's compiled program.
 #[derive(Debug)]
@@ -57,16 +59,16 @@ impl Session {
             commands: 0,
         };
         *run = TraceRun::default();
-        session.run(run, VirtualTime::new(AFTER_US));
-        session.await_stores(run, |run| run.history.lives.len() < stores);
+        session.run(run, VirtualTime::new(SETTLE_US));
+        session.await_stores(run, |run| run.history.status_changes.len() < stores);
         session
     }
 
     /// Runs the servers until pending store starts and stops have completed.
     fn await_stores(&mut self, run: &mut TraceRun, is_changing: impl Fn(&TraceRun) -> bool) {
-        let until = self.now().plus(STORE_US_MAX);
+        let until = self.now().plus(STORE_TIMEOUT_US);
         while is_changing(run) && self.now() < until && self.stopped().is_none() {
-            self.run(run, self.now().plus(AFTER_US));
+            self.run(run, self.now().plus(SETTLE_US));
         }
     }
 
@@ -78,11 +80,11 @@ impl Session {
 
     /// The current virtual time of the servers.
     pub(crate) fn now(&self) -> VirtualTime {
-        VirtualTime::new(safe(self.live.now_us()))
+        VirtualTime::new(clamp_safe(self.live.now_us()))
     }
 
     /// The latest moment. Some TinyKV trace lines are not indexed, so the clock is used as well.
-    pub(crate) fn present(&self, run: &TraceRun) -> At {
+    pub(crate) fn latest_moment(&self, run: &TraceRun) -> At {
         let mut at = run.moment(run.end());
         if run.has_stores() {
             at.now = at.now.max(self.now());
@@ -105,7 +107,7 @@ impl Session {
 
     /// Runs the servers until the next visible event, and returns its position.
     pub(crate) fn step(&mut self, run: &mut TraceRun) -> Place {
-        let (end, until) = (run.end(), self.now().plus(STEP_US_MAX));
+        let (end, until) = (run.end(), self.now().plus(MAX_STEP_US));
         while self.now() < until && self.stopped().is_none() {
             let next = self.now().plus(1);
             self.run(run, next);
@@ -122,28 +124,28 @@ impl Session {
         run: &mut TraceRun,
         now: VirtualTime,
         action: &Action,
-    ) -> Result<Acted, Misuse> {
-        if now.plus(AFTER_US) < self.now() {
+    ) -> Result<ActionOutcome, Misuse> {
+        if now.plus(SETTLE_US) < self.now() {
             self.live.rewind(now.get());
             *run = TraceRun::default();
             self.run(run, now);
         }
-        let order = order(run, action)?;
+        let order = to_order(run, action)?;
         let is_command = matches!(action, Action::Submit { .. });
-        self.live.order(order).map_err(misuse)?;
-        self.live.ignore_broken_rule();
-        self.run(run, self.now().plus(AFTER_US));
-        self.await_stores(run, |run| run.awaits_store(action));
+        self.live.order(order).map_err(to_misuse)?;
+        self.live.ignore_violation();
+        self.run(run, self.now().plus(SETTLE_US));
+        self.await_stores(run, |run| run.is_store_change_pending(action));
         if !is_command {
-            return Ok(Acted::Done);
+            return Ok(ActionOutcome::Done);
         }
         self.commands += 1;
-        Ok(Acted::Submitted(OperationId::new(self.commands)))
+        Ok(ActionOutcome::Submitted(OperationId::new(self.commands)))
     }
 }
 
 /// Converts the first invariant violation for the page. Returns `None` if there is none.
-pub(crate) fn violation(stopped: Option<&Stopped>) -> Option<Violation> {
+pub(crate) fn to_violation(stopped: Option<&Stopped>) -> Option<Violation> {
     let Some(Stopped::Broken { rule, .. }) = stopped else {
         return None;
     };
@@ -151,12 +153,12 @@ pub(crate) fn violation(stopped: Option<&Stopped>) -> Option<Violation> {
     let last = last.or(rule.moments.last())?;
     Some(Violation {
         invariant: rule.rule,
-        store: store(last.server),
+        store: store_id(last.server),
         region: region_id(0),
         term: Term::ZERO,
         index: LogIndex::ZERO,
         moment: Moment {
-            at: VirtualTime::new(safe(last.us)),
+            at: VirtualTime::new(clamp_safe(last.us)),
             event: EventId::default(),
         },
         // The page formats the title from the cause itself.
@@ -166,35 +168,36 @@ pub(crate) fn violation(stopped: Option<&Stopped>) -> Option<Violation> {
 }
 
 /// Translates a UI action into an order for the user's servers.
-pub(crate) fn order(run: &TraceRun, action: &Action) -> Result<Order, Misuse> {
-    if let Some(order) = run.store_order(action) {
+pub(crate) fn to_order(run: &TraceRun, action: &Action) -> Result<Order, Misuse> {
+    if let Some(order) = run.tinykv_order(action) {
         return order;
     }
     Ok(match action {
-        Action::Crash { store } => Order::Crash(server(*store)?),
-        Action::Start { store } => Order::Start(server(*store)?),
+        Action::Crash { store } => Order::Crash(server_number(*store)?),
+        Action::Start { store } => Order::Start(server_number(*store)?),
         Action::Heal => Order::Cut(Vec::new()),
         Action::Block { ways } => {
-            let way = |(from, to): &(StoreId, StoreId)| Ok((server(*from)?, server(*to)?));
-            Order::Cut(ways.iter().map(way).collect::<Result<_, Misuse>>()?)
+            let link =
+                |(from, to): &(StoreId, StoreId)| Ok((server_number(*from)?, server_number(*to)?));
+            Order::Cut(ways.iter().map(link).collect::<Result<_, Misuse>>()?)
         }
-        Action::Partition { groups } => Order::Cut(between(groups)?),
+        Action::Partition { groups } => Order::Cut(links_between(groups)?),
         Action::Submit { command, via } => Order::Command {
-            server: via.map(server).transpose()?,
-            text: text(command)?,
+            server: via.map(server_number).transpose()?,
+            text: command_text(command)?,
         },
-        Action::Set { name, value } if name == LATENCY => {
+        Action::Set { name, value } if name == LATENCY_SETTING => {
             let us = u32::try_from(value.saturating_mul(1_000));
             Order::Delay(us.unwrap_or(u32::MAX))
         }
-        Action::Set { name, value } if name == LOSS => Order::Unreliable(*value > 0),
+        Action::Set { name, value } if name == LOSS_SETTING => Order::Unreliable(*value > 0),
         Action::Message {
             id,
             duplicate: false,
             action,
         } => Order::Message {
             request: run
-                .request_of(*id)
+                .rpc_id_of(*id)
                 .ok_or(Misuse::NoSuchMessage { id: *id })?,
             order: match action {
                 MessageAction::Hold => MessageOrder::Hold,
@@ -211,29 +214,29 @@ pub(crate) fn order(run: &TraceRun, action: &Action) -> Result<Order, Misuse> {
     })
 }
 
-fn server(store: StoreId) -> Result<u32, Misuse> {
+fn server_number(store: StoreId) -> Result<u32, Misuse> {
     u32::try_from(store.get()).map_err(|_| Misuse::NoSuchStore { store })
 }
 
 /// All directed links between different groups.
-fn between(groups: &[Vec<StoreId>]) -> Result<Vec<(u32, u32)>, Misuse> {
-    let mut ways = Vec::new();
+fn links_between(groups: &[Vec<StoreId>]) -> Result<Vec<(u32, u32)>, Misuse> {
+    let mut links = Vec::new();
     for from in groups {
         for to in groups.iter().filter(|to| *to != from) {
             for (from, to) in from
                 .iter()
                 .flat_map(|from| to.iter().map(move |to| (from, to)))
             {
-                ways.push((server(*from)?, server(*to)?));
+                links.push((server_number(*from)?, server_number(*to)?));
             }
         }
     }
-    Ok(ways)
+    Ok(links)
 }
 
 /// The command for the student's `Start`. Raft has no notion of keys, so a key without a value is
 /// used as the whole command.
-fn text(command: &Command) -> Result<String, Misuse> {
+fn command_text(command: &Command) -> Result<String, Misuse> {
     let Command::Put { key, value, .. } = command else {
         return Err(Misuse::OwnServers);
     };
@@ -244,40 +247,43 @@ fn text(command: &Command) -> Result<String, Misuse> {
     })
 }
 
-pub(crate) fn misuse(refused: RefusedOrder) -> Misuse {
+pub(crate) fn to_misuse(refused: OrderError) -> Misuse {
     match refused {
-        RefusedOrder::NoSuchServer(server) => Misuse::NoSuchStore {
-            store: store(server),
+        OrderError::NoSuchServer(server) => Misuse::NoSuchStore {
+            store: store_id(server),
         },
-        RefusedOrder::IsUp(server) => Misuse::AlreadyRunning {
-            store: store(server),
+        OrderError::AlreadyRunning(server) => Misuse::AlreadyRunning {
+            store: store_id(server),
         },
-        RefusedOrder::IsDown(server) => Misuse::NotRunning {
-            store: store(server),
+        OrderError::NotRunning(server) => Misuse::NotRunning {
+            store: store_id(server),
         },
-        RefusedOrder::BadCommand { bytes: 0 } => Misuse::EmptyKey,
-        RefusedOrder::BadCommand { bytes } => Misuse::TooLong {
+        OrderError::BadCommand { bytes: 0 } => Misuse::EmptyKey,
+        OrderError::BadCommand { bytes } => Misuse::TooLong {
             bytes,
-            limit: COMMAND_MAX as u64,
+            limit: MAX_COMMAND_LEN as u64,
         },
-        RefusedOrder::BadDelay { ms } => Misuse::BadDelay {
+        OrderError::BadDelay { ms } => Misuse::BadDelay {
             ms,
-            limit: DELAY_MS_MAX,
+            limit: MAX_DELAY_MS,
         },
-        RefusedOrder::NoOperation => Misuse::OwnServers,
-        RefusedOrder::OfTest | RefusedOrder::Ended => Misuse::RunEnded,
+        OrderError::Unsupported => Misuse::OwnServers,
+        OrderError::TestInControl | OrderError::Ended => Misuse::RunEnded,
     }
 }
 
 impl TraceRun {
     /// The request number of a message, if the message is in flight.
-    fn request_of(&self, id: MadeBy) -> Option<u64> {
+    fn rpc_id_of(&self, id: OutputId) -> Option<u64> {
         let place = usize::try_from(id.event.seq).ok()?;
-        let way = self
-            .ways
-            .binary_search_by_key(&place, |way| way.sent.0)
+        let record = self
+            .records
+            .binary_search_by_key(&place, |record| record.sent.0)
             .ok()?;
-        let way = self.ways.get(way).filter(|way| way.end.is_none())?;
-        self.request(way).map(|request| request.rpc)
+        let record = self
+            .records
+            .get(record)
+            .filter(|record| record.end.is_none())?;
+        self.request(record).map(|request| request.rpc)
     }
 }

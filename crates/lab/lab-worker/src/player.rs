@@ -7,7 +7,7 @@ use protocol::{
 };
 use trace::Line;
 use types::{
-    action::{Acted, Action, Misuse},
+    action::{Action, ActionOutcome, Misuse},
     frame::Frame,
     id::StoreId,
     time::VirtualTime,
@@ -17,11 +17,11 @@ use types::{
 use crate::{
     frame::At,
     live::{self, Session, UserProgram},
-    message::{event, store},
+    message::{event_id, store_id},
     run::{Place, TraceRun},
 };
 
-const NO_TRACE: &str = "this is no trace of servers; run your program with the newest raftkit.go";
+const NO_TRACE_ERROR: &str = "no servers in the trace; rebuild with the latest raftkit.go";
 
 /// Replays one run at a time. If the user's program is loaded, they can also control the servers.
 #[derive(Debug, Default)]
@@ -40,7 +40,7 @@ pub struct Player {
 
 impl Player {
     /// Sets the program for subsequent runs.
-    pub fn take_program(&mut self, program: UserProgram) {
+    pub fn set_program(&mut self, program: UserProgram) {
         self.session = None;
         self.program = Some(program);
     }
@@ -56,21 +56,21 @@ impl Player {
     }
 
     /// Handles a message. Most conductor messages do not apply to a trace and are ignored.
-    pub fn answer(&mut self, message: ToConductor) -> Option<FromConductor> {
-        let (ask, result) = match message {
-            ToConductor::Watch { ask, run } => (ask, self.watch(run)),
-            ToConductor::Replay { ask, job } => (ask, self.work(&job)),
-            ToConductor::Act { ask, action } => {
+    pub fn handle_message(&mut self, message: ToConductor) -> Option<FromConductor> {
+        let (id, result) = match message {
+            ToConductor::Watch { id, run } => (id, self.open_run(run)),
+            ToConductor::Replay { id, job } => (id, self.run_job(&job)),
+            ToConductor::Act { id, action } => {
                 let result = self.act(&action);
-                return Some(FromConductor::Acted { ask, result });
+                return Some(FromConductor::Acted { id, result });
             }
             _ => return None,
         };
-        Some(FromConductor::Replay { ask, result })
+        Some(FromConductor::Replay { id, result })
     }
 
     /// Opens a run.
-    pub(crate) fn watch(&mut self, run: OtherRun) -> Result<ReplayResult, ReplayError> {
+    pub(crate) fn open_run(&mut self, run: OtherRun) -> Result<ReplayResult, ReplayError> {
         let ended = self.session.take().map(Session::end);
         self.program = ended.or(self.program.take());
         match run {
@@ -86,12 +86,12 @@ impl Player {
                 let run = self.run.insert(TraceRun::default());
                 run.extend(lines);
                 if run.stores().is_empty() {
-                    return Err(refusal(NO_TRACE));
+                    return Err(replay_error(NO_TRACE_ERROR));
                 }
                 run.entry = entry;
                 self.at = run.after_step(at, server);
                 self.group = run.group_at(self.at.place);
-                Ok(opened(run, self.at, self.group))
+                Ok(initial_result(run, self.at, self.group))
             }
             OtherRun::Servers {
                 servers,
@@ -99,7 +99,7 @@ impl Player {
                 seed,
             } => {
                 let program = self.program.take();
-                let program = program.ok_or_else(|| refusal("there is no program"))?;
+                let program = program.ok_or_else(|| replay_error("no program is loaded"))?;
                 let begin = Begin::Servers {
                     seed,
                     servers,
@@ -108,22 +108,22 @@ impl Player {
                 let run = self.run.insert(TraceRun::default());
                 let session = self.session.insert(Session::new(program, begin, run));
                 if run.stores().is_empty() {
-                    return Err(refusal("none of your servers starts"));
+                    return Err(replay_error("no server started"));
                 }
-                self.at = session.present(run);
+                self.at = session.latest_moment(run);
                 self.group = u32::from(run.has_stores());
-                Ok(opened(run, self.at, self.group))
+                Ok(initial_result(run, self.at, self.group))
             }
-            _ => Err(refusal("it is no run of your own servers")),
+            _ => Err(replay_error("unsupported kind of run")),
         }
     }
 
     /// Executes an action at the current moment. From then on, the test no longer drives the
     /// servers.
-    fn act(&mut self, action: &Action) -> Result<Acted, Misuse> {
+    fn act(&mut self, action: &Action) -> Result<ActionOutcome, Misuse> {
         let run = self.run.as_mut().ok_or(Misuse::OwnServers)?;
         // Validate first, because replaying is slow. In-flight messages are known only afterward.
-        match live::order(run, action) {
+        match live::to_order(run, action) {
             Ok(_) | Err(Misuse::NoSuchMessage { .. }) => {}
             Err(misuse) => return Err(misuse),
         }
@@ -138,28 +138,31 @@ impl Player {
             }
         };
         let result = session.act(run, now, action);
-        self.at = session.present(run);
+        self.at = session.latest_moment(run);
         result
     }
 
-    fn work(&mut self, job: &ReplayJob) -> Result<ReplayResult, ReplayError> {
+    fn run_job(&mut self, job: &ReplayJob) -> Result<ReplayResult, ReplayError> {
         let (to, region) = match job {
             ReplayJob::Go { to, region } => (to, region),
-            ReplayJob::Film => {
-                let run = self.run.as_ref().ok_or_else(|| refusal("no run is open"))?;
-                return Ok(opened(run, self.at, self.group));
+            ReplayJob::Frames => {
+                let run = self
+                    .run
+                    .as_ref()
+                    .ok_or_else(|| replay_error("no run is open"))?;
+                return Ok(initial_result(run, self.at, self.group));
             }
-            _ => return Err(refusal("a run of your own servers cannot do that")),
+            _ => return Err(replay_error("not supported for your own servers")),
         };
         if self.group > 0 {
             self.group = u32::try_from(region.get()).unwrap_or(self.group);
         }
-        let frame = Some(Box::new(self.go(*to)?));
+        let frame = Some(Box::new(self.seek(*to)?));
         let stopped = self.session.as_ref().and_then(Session::stopped);
         let is_shown = |violation: &Violation| violation.moment.at <= self.at.now;
-        let violation = live::violation(stopped).filter(is_shown);
+        let violation = live::to_violation(stopped).filter(is_shown);
         let blamed = self.run.as_ref().zip(violation);
-        let violation = blamed.map(|(run, violation)| run.blame_store(violation));
+        let violation = blamed.map(|(run, violation)| run.attribute_to_store(violation));
         Ok(ReplayResult {
             frame,
             violation: violation.map(Box::new),
@@ -168,7 +171,7 @@ impl Player {
     }
 
     /// Advances an interactive session if `to` lies beyond the end of its trace.
-    fn run_on(&mut self, to: Goal) -> Goal {
+    fn advance_session(&mut self, to: Goal) -> Goal {
         let (Some(session), Some(run)) = (&mut self.session, &mut self.run) else {
             return to;
         };
@@ -184,27 +187,27 @@ impl Player {
             }
             Goal::Forward if run.next_step(self.at.place).is_none() => {
                 let place = session.step(run);
-                Goal::Event(event(place))
+                Goal::Event(event_id(place))
             }
             _ => to,
         }
     }
 
-    fn go(&mut self, to: Goal) -> Result<Frame, ReplayError> {
-        let to = self.run_on(to);
+    fn seek(&mut self, to: Goal) -> Result<Frame, ReplayError> {
+        let to = self.advance_session(to);
         let run = self.run.as_ref();
-        let run = run.ok_or_else(|| refusal("no run is open"))?;
+        let run = run.ok_or_else(|| replay_error("no run is open"))?;
         let before = self.at;
-        let whole = |now| At {
+        let end_of_instant = |now| At {
             place: run.after(now),
             now,
         };
         self.at = match to {
-            Goal::Time(now) => whole(now),
+            Goal::Time(now) => end_of_instant(now),
             Goal::AfterStep(now, server) => run.after_step(now, Some(server)),
-            Goal::Toward(now) => match run.next_quick(before.place, now) {
+            Goal::Toward(now) => match run.next_instant_message(before.place, now) {
                 Some(place) => run.moment(place),
-                None => whole(now),
+                None => end_of_instant(now),
             },
             Goal::Event(event) | Goal::Moment(protocol::ReplayMoment { event, .. }) => {
                 run.moment(usize::try_from(event.seq).unwrap_or(run.end()))
@@ -226,16 +229,16 @@ impl Player {
     }
 }
 
-fn refusal(reason: &str) -> ReplayError {
+fn replay_error(reason: &str) -> ReplayError {
     ReplayError::Prepared {
         reason: reason.to_owned(),
     }
 }
 
 /// Everything the page needs to show a newly opened run.
-fn opened(run: &TraceRun, at: At, group: u32) -> ReplayResult {
+fn initial_result(run: &TraceRun, at: At, group: u32) -> ReplayResult {
     ReplayResult {
-        film: run.timeline_frames(at.place, group),
+        frames: run.timeline_frames(at.place, group),
         happenings: run.actions(),
         frame: Some(Box::new(run.frame(at, at.place, group))),
         ..ReplayResult::default()
@@ -247,18 +250,18 @@ impl TraceRun {
     /// it sends. If `server` is `None` or did nothing, returns the end of that instant.
     fn after_step(&self, at: VirtualTime, server: Option<StoreId>) -> At {
         let end = self.after(at);
-        let is_it = |place: &Place| {
+        let is_match = |place: &Place| {
             let state = match self.line(*place) {
-                Some(Line::State(state)) => Some(store(state.server)),
+                Some(Line::State(state)) => Some(store_id(state.server)),
                 _ => None,
             };
             state.is_some() && state == server
         };
         let first = self.after(VirtualTime::new(at.get().saturating_sub(1)));
-        let state = (first..end).rev().find(is_it);
+        let state = (first..end).rev().find(is_match);
         let place = state.map_or(end, |state| {
-            let answers = self.is_sent_by(state + 1);
-            state + 1 + usize::from(answers)
+            let sends_response = self.sends_message(state + 1);
+            state + 1 + usize::from(sends_response)
         });
         At { place, now: at }
     }
@@ -271,17 +274,17 @@ impl TraceRun {
     }
 
     /// Whether this line sends a message.
-    fn is_sent_by(&self, place: Place) -> bool {
-        self.ways
-            .binary_search_by_key(&place, |way| way.sent.0)
+    fn sends_message(&self, place: Place) -> bool {
+        self.records
+            .binary_search_by_key(&place, |record| record.sent.0)
             .is_ok()
     }
 
     /// The position at which the next instant message is in flight, if it is sent by `until`.
-    fn next_quick(&self, from: Place, until: VirtualTime) -> Option<Place> {
-        let first = self.ways.partition_point(|way| way.sent.0 < from);
-        let mut later = self.ways[first..].iter();
-        let next = later.find(|way| way.is_quick() && way.loss.is_none())?;
+    fn next_instant_message(&self, from: Place, until: VirtualTime) -> Option<Place> {
+        let first = self.records.partition_point(|record| record.sent.0 < from);
+        let mut later = self.records[first..].iter();
+        let next = later.find(|record| record.is_instant() && record.loss.is_none())?;
         (next.sent.1 <= until.get()).then_some(next.sent.0 + 1)
     }
 
@@ -291,7 +294,7 @@ impl TraceRun {
             Some(Line::State(_) | Line::Request(_) | Line::Start { .. } | Line::Crash { .. }) => {
                 true
             }
-            Some(Line::Progress { .. }) => self.is_sent_by(line),
+            Some(Line::Progress { .. }) => self.sends_message(line),
             // A test cuts many links at once.
             Some(Line::Link { .. }) => !matches!(self.line(line + 1), Some(Line::Link { .. })),
             _ => false,

@@ -1,6 +1,6 @@
 //! Decodes TinyKV database rows, using the course's key layout and protobuf messages.
 
-use i18n::format::{ends, shown};
+use i18n::format::{display_bounds, display_bytes};
 use lab::DiskRow;
 
 /// A human-readable row.
@@ -31,7 +31,7 @@ pub(crate) enum RowKind {
 
 impl RowKind {
     /// The kind of the row with this key.
-    pub(crate) fn of(key: &[u8]) -> Self {
+    pub(crate) fn from_key(key: &[u8]) -> Self {
         let number = |bytes: &[u8]| bytes.try_into().map(u64::from_be_bytes).ok();
         let region = key.get(2..10).and_then(number);
         match (key.get(..2), region, key.get(10..)) {
@@ -47,7 +47,7 @@ impl RowKind {
     }
 
     /// The region ID, if this is a Raft, apply or region state.
-    pub(crate) const fn state_of(self) -> Option<u64> {
+    pub(crate) const fn state_region_id(self) -> Option<u64> {
         match self {
             Self::RaftState(region) | Self::ApplyState(region) | Self::RegionState(region) => {
                 Some(region)
@@ -62,15 +62,15 @@ const TOMBSTONE: u64 = 2;
 
 /// Decodes a row.
 pub(crate) fn decode(row: &DiskRow) -> DecodedRow {
-    let value = Message::read(&row.value);
-    let (meaning, fields) = match RowKind::of(&row.key) {
+    let value = Message::parse(&row.value);
+    let (meaning, fields) = match RowKind::from_key(&row.key) {
         RowKind::StoreIdent => (
             "store ident".to_owned(),
             value.numbers(&["cluster_id", "store_id"]),
         ),
         RowKind::RaftLog(region, index) => {
             let meaning = format!("R{region} raft log {index}");
-            let fields = entry(&value, row);
+            let fields = entry_fields(&value, row);
             return DecodedRow { meaning, fields };
         }
         RowKind::RaftState(region) => {
@@ -89,67 +89,70 @@ pub(crate) fn decode(row: &DiskRow) -> DecodedRow {
             (format!("R{region} tombstone"), region_fields(&value))
         }
         RowKind::RegionState(region) => (format!("R{region} region state"), region_fields(&value)),
-        RowKind::Other => return data(row),
+        RowKind::Other => return decode_data_row(row),
     };
     // Omitted fields default to zero, but only if the whole message could be parsed.
-    let is_read = value.is_whole && row.is_whole();
-    let fields = if is_read { fields } else { Vec::new() };
+    let is_parsed = value.is_whole && row.is_whole();
+    let fields = if is_parsed { fields } else { Vec::new() };
     DecodedRow { meaning, fields }
 }
 
 /// Formats a value, with an ellipsis if the trace truncated it.
-pub(crate) fn shown_value(row: &DiskRow) -> String {
-    shown(&row.value) + if row.is_whole() { "" } else { "…" }
+pub(crate) fn format_value(row: &DiskRow) -> String {
+    display_bytes(&row.value) + if row.is_whole() { "" } else { "…" }
 }
 
-fn data(row: &DiskRow) -> DecodedRow {
+fn decode_data_row(row: &DiskRow) -> DecodedRow {
     let in_family = |(prefix, name): (&str, &str)| {
         let key = row.key.strip_prefix(prefix.as_bytes())?;
-        Some(format!("data {name}{}", shown(key)))
+        Some(format!("data {name}{}", display_bytes(key)))
     };
     let families = [("default_", ""), ("lock_", "lock:"), ("write_", "write:")];
     let meaning = families.into_iter().find_map(in_family);
     DecodedRow {
-        meaning: meaning.unwrap_or_else(|| shown(&row.key)),
-        fields: vec![("value", shown_value(row))],
+        meaning: meaning.unwrap_or_else(|| display_bytes(&row.key)),
+        fields: vec![("value", format_value(row))],
     }
 }
 
 fn region_fields(state: &Message<'_>) -> Vec<(&'static str, String)> {
     let region = state.message(2);
-    let (start, end) = ends(region.bytes(2), region.bytes(3));
+    let (start, end) = display_bounds(region.bytes(2), region.bytes(3));
     let mut fields = vec![("start_key", start), ("end_key", end)];
     fields.extend(region.message(4).numbers(&["conf_ver", "version"]));
-    let peers: Vec<String> = region.messages(5).map(|one| peer(&one)).collect();
+    let peers: Vec<String> = region.messages(5).map(|one| format_peer(&one)).collect();
     fields.push(("peers", peers.join(" ")));
     fields
 }
 
 /// Formats a peer as its ID and its store.
-fn peer(peer: &Message<'_>) -> String {
+fn format_peer(peer: &Message<'_>) -> String {
     format!("{}@S{}", peer.number(1), peer.number(2))
 }
 
 /// The fields of a log entry. Students define the data format, and most use `RaftCmdRequest`.
-fn entry(entry: &Message<'_>, row: &DiskRow) -> Vec<(&'static str, String)> {
+fn entry_fields(entry: &Message<'_>, row: &DiskRow) -> Vec<(&'static str, String)> {
     let term = ("term", entry.number(2).to_string());
     if !(entry.is_whole && row.is_whole()) {
         // The term comes before the data.
         return Vec::from_iter((entry.number(2) > 0 && !row.is_whole()).then_some(term));
     }
     let (bytes, data) = (entry.bytes(4), entry.message(4));
-    let words = match entry.number(1) {
+    let description = match entry.number(1) {
         _ if bytes.is_empty() => Some("no-op".to_owned()),
         _ if !data.is_whole => None,
-        0 => request(&data),
-        _ => Some(format!("{} peer {}", change(&data), data.number(2))),
+        0 => describe_request(&data),
+        _ => Some(format!("{} peer {}", change_type(&data), data.number(2))),
     };
-    let words = words.map_or_else(|| ("data", shown(bytes)), |words| ("", words));
-    vec![term, words]
+    let description = description.map_or_else(
+        || ("data", display_bytes(bytes)),
+        |description| ("", description),
+    );
+    vec![term, description]
 }
 
 /// What a `ConfChange` or a `ChangePeerRequest` does.
-fn change(change: &Message<'_>) -> &'static str {
+fn change_type(change: &Message<'_>) -> &'static str {
     match change.number(1) {
         0 => "add",
         _ => "remove",
@@ -157,10 +160,10 @@ fn change(change: &Message<'_>) -> &'static str {
 }
 
 /// Describes a `RaftCmdRequest`, or returns `None` if the bytes are something else.
-fn request(request: &Message<'_>) -> Option<String> {
+fn describe_request(request: &Message<'_>) -> Option<String> {
     let command = |one: Message<'_>| {
-        let key = |field| shown(one.message(field).bytes(2));
-        let value = || shown(one.message(4).bytes(3));
+        let key = |field| display_bytes(one.message(field).bytes(2));
+        let value = || display_bytes(one.message(4).bytes(3));
         Some(match one.number(1) {
             1 if one.has(2) => format!("get {}", key(2)),
             3 if one.has(4) => format!("put {} = {}", key(4), value()),
@@ -174,13 +177,21 @@ fn request(request: &Message<'_>) -> Option<String> {
     Some(match admin.number(1) {
         _ if !commands.is_empty() => commands.join(", "),
         1 if admin.has(2) => {
-            let asked = admin.message(2);
-            format!("{} peer {}", change(&asked), peer(&asked.message(2)))
+            let change_peer = admin.message(2);
+            format!(
+                "{} peer {}",
+                change_type(&change_peer),
+                format_peer(&change_peer.message(2))
+            )
         }
         3 if admin.has(4) => format!("compact up to {}", admin.message(4).number(1)),
         10 if admin.has(10) => {
             let split = admin.message(10);
-            format!("split at {} → R{}", shown(split.bytes(1)), split.number(2))
+            format!(
+                "split at {} → R{}",
+                display_bytes(split.bytes(1)),
+                split.number(2)
+            )
         }
         _ => return None,
     })
@@ -194,9 +205,9 @@ struct Message<'a> {
 }
 
 impl<'a> Message<'a> {
-    fn read(mut rest: &'a [u8]) -> Self {
+    fn parse(mut rest: &'a [u8]) -> Self {
         let mut fields = Vec::new();
-        while let Some((field, after)) = field(rest) {
+        while let Some((field, after)) = parse_field(rest) {
             fields.push(field);
             rest = after;
         }
@@ -227,12 +238,12 @@ impl<'a> Message<'a> {
     }
 
     fn message(&self, number: u64) -> Self {
-        Self::read(self.bytes(number))
+        Self::parse(self.bytes(number))
     }
 
     fn messages(&self, number: u64) -> impl Iterator<Item = Self> {
         let found = self.fields.iter().filter(move |field| field.0 == number);
-        found.map(|field| Self::read(field.2))
+        found.map(|field| Self::parse(field.2))
     }
 }
 
@@ -240,9 +251,9 @@ impl<'a> Message<'a> {
 type WireField<'a> = (u64, u64, &'a [u8]);
 
 /// The first field of a message, and the bytes after it.
-fn field(bytes: &[u8]) -> Option<(WireField<'_>, &[u8])> {
-    let (key, rest) = varint(bytes)?;
-    let (value, rest) = varint(rest)?;
+fn parse_field(bytes: &[u8]) -> Option<(WireField<'_>, &[u8])> {
+    let (key, rest) = parse_varint(bytes)?;
+    let (value, rest) = parse_varint(rest)?;
     match key & 7 {
         0 => Some(((key >> 3, value, &[]), rest)),
         2 => {
@@ -253,7 +264,7 @@ fn field(bytes: &[u8]) -> Option<(WireField<'_>, &[u8])> {
     }
 }
 
-fn varint(bytes: &[u8]) -> Option<(u64, &[u8])> {
+fn parse_varint(bytes: &[u8]) -> Option<(u64, &[u8])> {
     let last = bytes.iter().take(10).position(|byte| *byte < 0x80)?;
     let (digits, rest) = bytes.split_at(last + 1);
     let add = |number: u64, digit: &u8| number << 7 | u64::from(digit & 0x7f);
@@ -264,7 +275,7 @@ fn varint(bytes: &[u8]) -> Option<(u64, &[u8])> {
 mod tests {
     use super::*;
 
-    fn words(key: &[u8], value: &[u8], missing: u64) -> String {
+    fn describe_row(key: &[u8], value: &[u8], missing: u64) -> String {
         let row = decode(&DiskRow {
             key: key.into(),
             value: value.into(),
@@ -277,43 +288,47 @@ mod tests {
         row.meaning + &fields.collect::<String>()
     }
 
-    fn key(prefix: u8, end: &[u8]) -> Vec<u8> {
+    fn local_key(prefix: u8, end: &[u8]) -> Vec<u8> {
         [&[1, prefix, 0, 0, 0, 0, 0, 0, 0, 7], end].concat()
     }
 
-    fn inner(number: u8, bytes: &[u8]) -> Vec<u8> {
+    fn encode_field(number: u8, bytes: &[u8]) -> Vec<u8> {
         [&[number << 3 | 2, bytes.len() as u8], bytes].concat()
     }
 
     #[test]
     fn states_use_course_field_names() {
-        let raft = [inner(1, &[8, 6, 24, 0xac, 2]), vec![16, 9, 24, 6]].concat();
+        let raft = [encode_field(1, &[8, 6, 24, 0xac, 2]), vec![16, 9, 24, 6]].concat();
         assert_eq!(
-            words(&key(2, &[2]), &raft, 0),
+            describe_row(&local_key(2, &[2]), &raft, 0),
             "R7 raft state; term 6; vote 0; commit 300; last_index 9; last_term 6"
         );
-        let apply = [vec![8, 9], inner(2, &[8, 5, 16, 4])].concat();
+        let apply = [vec![8, 9], encode_field(2, &[8, 5, 16, 4])].concat();
         assert_eq!(
-            words(&key(2, &[3]), &apply, 0),
+            describe_row(&local_key(2, &[3]), &apply, 0),
             "R7 apply state; applied_index 9; truncated.index 5; truncated.term 4"
         );
-        let (epoch, peer) = (inner(4, &[8, 3, 16, 2]), inner(5, &[8, 8, 16, 1]));
-        let region = inner(2, &[inner(2, b"m"), epoch, peer].concat());
+        let (epoch, peer) = (
+            encode_field(4, &[8, 3, 16, 2]),
+            encode_field(5, &[8, 8, 16, 1]),
+        );
+        let region = encode_field(2, &[encode_field(2, b"m"), epoch, peer].concat());
         assert_eq!(
-            words(&key(3, &[1]), &[&[8, 2], &region[..]].concat(), 0),
+            describe_row(&local_key(3, &[1]), &[&[8, 2], &region[..]].concat(), 0),
             "R7 tombstone; start_key m; end_key ∞; conf_ver 3; version 2; peers 8@S1"
         );
-        assert_eq!(words(b"lock_k", b"v", 900), "data lock:k; value v…");
+        assert_eq!(describe_row(b"lock_k", b"v", 900), "data lock:k; value v…");
     }
 
     #[test]
     fn entry_shows_command_only_when_recognized() {
-        let log = key(2, &[1, 0, 0, 0, 0, 0, 0, 0, 9]);
-        let entry = |kind, data: &[u8]| [vec![8, kind, 16, 6, 24, 9], inner(4, data)].concat();
-        let put = inner(4, &[inner(2, b"k"), inner(3, b"v")].concat());
-        let put = entry(0, &inner(2, &[vec![8, 3], put].concat()));
-        let split = inner(10, &[inner(1, b"m"), vec![16, 8]].concat());
-        let split = entry(0, &inner(3, &[vec![8, 10], split].concat()));
+        let log = local_key(2, &[1, 0, 0, 0, 0, 0, 0, 0, 9]);
+        let entry =
+            |kind, data: &[u8]| [vec![8, kind, 16, 6, 24, 9], encode_field(4, data)].concat();
+        let put = encode_field(4, &[encode_field(2, b"k"), encode_field(3, b"v")].concat());
+        let put = entry(0, &encode_field(2, &[vec![8, 3], put].concat()));
+        let split = encode_field(10, &[encode_field(1, b"m"), vec![16, 8]].concat());
+        let split = entry(0, &encode_field(3, &[vec![8, 10], split].concat()));
         for (value, missing, end) in [
             (&put[..], 0, "; term 6;  put k = v"),
             (&split, 0, "; term 6;  split at m → R8"),
@@ -323,8 +338,14 @@ mod tests {
             (&put[..9], 50, "; term 6"),
             (b"no entry", 0, ""),
         ] {
-            assert_eq!(words(&log, value, missing), format!("R7 raft log 9{end}"));
+            assert_eq!(
+                describe_row(&log, value, missing),
+                format!("R7 raft log 9{end}")
+            );
         }
-        assert_eq!(words(&key(2, &[2]), b"no state", 0), "R7 raft state");
+        assert_eq!(
+            describe_row(&local_key(2, &[2]), b"no state", 0),
+            "R7 raft state"
+        );
     }
 }

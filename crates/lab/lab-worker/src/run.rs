@@ -2,7 +2,7 @@
 
 use lab::StoreHistory;
 use trace::{
-    Kind, Line, Request, STORES_MAX, Step, Timed, VoteEncoding, lines_with_ends, store_of,
+    Kind, Line, MAX_STORES, Request, Step, Timed, VoteEncoding, lines_with_ends, store_of,
 };
 use types::{
     frame::LossReason,
@@ -10,7 +10,7 @@ use types::{
     time::VirtualTime,
 };
 
-use crate::{message::safe, world::World};
+use crate::{message::clamp_safe, world::World};
 
 /// Number of lines between state checkpoints, which keep seeks fast.
 const CHECKPOINT_INTERVAL: usize = 512;
@@ -21,11 +21,11 @@ pub(crate) type Place = usize;
 /// The byte range and time of a trace line.
 #[derive(Debug, Clone, Copy)]
 struct LineAt {
-    begin: usize,
+    start: usize,
     end: usize,
     us: u64,
     /// Whether the line can change a server or a link. If not, seeking does not parse it again.
-    is_heeded: bool,
+    affects_state: bool,
 }
 
 /// The lifecycle of one request or reply.
@@ -34,14 +34,14 @@ pub(crate) struct MessageRecord {
     /// The line of the request.
     pub(crate) request: Place,
     /// The kind of the request, and its term if known.
-    pub(crate) asks: (Kind, Option<u64>),
-    pub(crate) is_answer: bool,
+    pub(crate) request_info: (Kind, Option<u64>),
+    pub(crate) is_response: bool,
     pub(crate) from: u32,
     pub(crate) to: u32,
     /// The line that sends it, and its time in microseconds.
     pub(crate) sent: (Place, u64),
     /// The expected latency in microseconds. Known only in interactive runs.
-    pub(crate) takes_us: Option<u64>,
+    pub(crate) latency_us: Option<u64>,
     /// The most recent hold: its start time in microseconds and its range of lines.
     pub(crate) held: Option<(u64, Place, Place)>,
     /// The line and time at which it arrives or is lost, or `None` if the run ended first.
@@ -55,14 +55,14 @@ pub(crate) struct MessageRecord {
 pub(crate) struct TraceRun {
     text: Vec<u8>,
     lines: Vec<LineAt>,
-    pub(crate) ways: Vec<MessageRecord>,
-    /// Message arrivals and losses, in order: the line and the index into `ways`.
+    pub(crate) records: Vec<MessageRecord>,
+    /// Message arrivals and losses, in order: the line and the index into `records`.
     pub(crate) ends: Vec<(Place, usize)>,
-    reader: Reader,
+    indexer: Indexer,
     /// The state before each [`CHECKPOINT_INTERVAL`]th line.
-    kept: Vec<World>,
+    checkpoints: Vec<World>,
     /// The state after the last line.
-    newest: World,
+    latest: World,
     /// The positions at which a server's state on the timeline changes.
     pub(crate) changes: Vec<Place>,
     /// The log index to focus on, or 0 for none. Frames include the entries around it.
@@ -75,39 +75,40 @@ impl TraceRun {
     /// Appends whole lines. Those that are not trace events are kept, but not indexed.
     pub(crate) fn extend(&mut self, text: Vec<u8>) {
         let first = self.lines.len();
-        self.reader.first = first;
-        let mut begin = self.text.len();
+        self.indexer.first = first;
+        let mut start = self.text.len();
         for part in lines_with_ends(&text) {
-            let end = begin + part.len();
+            let end = start + part.len();
             let line = part.strip_suffix(b"\n").unwrap_or(part);
-            match Timed::read(line) {
-                Some(timed) if timed.line.is_auxiliary() => self.history.take(&timed),
+            match Timed::parse(line) {
+                Some(timed) if timed.line.is_auxiliary() => self.history.apply(&timed),
                 Some(timed) => {
-                    self.reader.take(&timed, self.lines.len(), &mut self.ways);
-                    let us = self.reader.us;
-                    let is_heeded = World::affects_state(&timed.line);
+                    self.indexer
+                        .process(&timed, self.lines.len(), &mut self.records);
+                    let us = self.indexer.us;
+                    let affects_state = World::affects_state(&timed.line);
                     self.lines.push(LineAt {
-                        begin,
+                        start,
                         end,
                         us,
-                        is_heeded,
+                        affects_state,
                     });
                 }
                 None => {}
             }
-            begin = end;
+            start = end;
         }
         match self.text.is_empty() {
             true => self.text = text,
             false => self.text.extend(text),
         }
-        self.reader.ends.sort_unstable();
-        self.ends.append(&mut self.reader.ends);
-        let mut world = std::mem::take(&mut self.newest);
+        self.indexer.ends.sort_unstable();
+        self.ends.append(&mut self.indexer.ends);
+        let mut world = std::mem::take(&mut self.latest);
         let mut before: Vec<_> = world.roles().collect();
         for place in first..self.lines.len() {
             if place.is_multiple_of(CHECKPOINT_INTERVAL) {
-                self.kept.push(world.clone());
+                self.checkpoints.push(world.clone());
             }
             self.apply_line(place, &mut world);
             if !world.roles().eq(before.iter().copied()) {
@@ -115,12 +116,12 @@ impl TraceRun {
                 self.changes.push(place + 1);
             }
         }
-        self.newest = world;
+        self.latest = world;
     }
 
     /// The numbers of all servers, or of all stores of a TinyKV.
     pub(crate) fn stores(&self) -> &SortedSet<u32> {
-        &self.reader.stores
+        &self.indexer.stores
     }
 
     /// All lines, including what the program printed.
@@ -156,12 +157,12 @@ impl TraceRun {
 
     fn timed(&self, place: Place) -> Option<Timed<'_>> {
         let at = self.lines.get(place)?;
-        Timed::read(self.text[at.begin..at.end].trim_ascii_end())
+        Timed::parse(self.text[at.start..at.end].trim_ascii_end())
     }
 
     /// The request that a message belongs to.
-    pub(crate) fn request(&self, way: &MessageRecord) -> Option<Request<'_>> {
-        match self.line(way.request)? {
+    pub(crate) fn request(&self, record: &MessageRecord) -> Option<Request<'_>> {
+        match self.line(record.request)? {
             Line::Request(request) => Some(request),
             _ => None,
         }
@@ -170,9 +171,9 @@ impl TraceRun {
     /// The state of all servers at a moment.
     pub(crate) fn world(&self, place: Place) -> World {
         let place = place.min(self.end());
-        let kept = (place / CHECKPOINT_INTERVAL).min(self.kept.len().saturating_sub(1));
-        let mut world = self.kept.get(kept).cloned().unwrap_or_default();
-        for line in kept * CHECKPOINT_INTERVAL..place {
+        let nth = (place / CHECKPOINT_INTERVAL).min(self.checkpoints.len().saturating_sub(1));
+        let mut world = self.checkpoints.get(nth).cloned().unwrap_or_default();
+        for line in nth * CHECKPOINT_INTERVAL..place {
             self.apply_line(line, &mut world);
         }
         world
@@ -180,40 +181,46 @@ impl TraceRun {
 
     /// Applies one line to `world`.
     pub(crate) fn apply_line(&self, place: Place, world: &mut World) {
-        let is_heeded = self.lines.get(place).is_some_and(|line| line.is_heeded);
-        match is_heeded.then(|| self.timed(place)).flatten() {
+        let affects_state = self.lines.get(place).is_some_and(|line| line.affects_state);
+        match affects_state.then(|| self.timed(place)).flatten() {
             Some(Timed {
                 group,
                 line: Line::Progress { step, .. },
                 ..
             }) => {
-                for way in self.ways_at(place) {
-                    world.progress(group, &self.ways[way], &step);
+                for record in self.records_at(place) {
+                    world.apply_rpc_step(group, &self.records[record], &step);
                 }
             }
             Some(Timed { group, line, .. }) => {
                 if let (0, Line::Crash { server, .. }) = (group, &line) {
                     // The trace has no further events for the calls of a crashed server.
-                    let is_of_other = |way: &usize| self.ways[*way].caller() != *server;
-                    world.flying.retain(is_of_other);
+                    let is_from_other_caller =
+                        |record: &usize| self.records[*record].caller() != *server;
+                    world.in_flight.retain(is_from_other_caller);
                 }
-                world.take(group, &line, self.reader.vote_encoding);
+                world.apply_event(group, &line, self.indexer.vote_encoding);
             }
             None => {}
         }
         if let Ok(arrived) = self.ends.binary_search_by_key(&place, |(place, _)| *place) {
-            world.flying.remove(&self.ends[arrived].1);
+            world.in_flight.remove(&self.ends[arrived].1);
         }
-        let sent = self.ways.binary_search_by_key(&place, |way| way.sent.0);
-        world
-            .flying
-            .extend(sent.ok().filter(|way| !self.ways[*way].is_lost_at_once()));
+        let sent = self
+            .records
+            .binary_search_by_key(&place, |record| record.sent.0);
+        world.in_flight.extend(
+            sent.ok()
+                .filter(|record| !self.records[*record].is_lost_on_send()),
+        );
     }
 
     /// The messages that end or are sent at this line.
-    fn ways_at(&self, place: Place) -> impl Iterator<Item = usize> {
+    fn records_at(&self, place: Place) -> impl Iterator<Item = usize> {
         let ended = self.ends.binary_search_by_key(&place, |(place, _)| *place);
-        let sent = self.ways.binary_search_by_key(&place, |way| way.sent.0);
+        let sent = self
+            .records
+            .binary_search_by_key(&place, |record| record.sent.0);
         let ended = ended.ok().map(|at| self.ends[at].1);
         ended.into_iter().chain(sent.ok())
     }
@@ -221,10 +228,12 @@ impl TraceRun {
 
 impl MessageRecord {
     /// Applies a latency or hold update to an in-flight message.
-    fn travel(&mut self, step: &Step<'_>, (place, now): (Place, u64)) {
+    fn update_delivery(&mut self, step: &Step<'_>, (place, now): (Place, u64)) {
         match *step {
-            Step::Takes(us) => self.takes_us = Some(safe(us)),
-            Step::Later(us) => self.takes_us = Some(safe(self.takes_us.unwrap_or(0) + safe(us))),
+            Step::Latency(us) => self.latency_us = Some(clamp_safe(us)),
+            Step::Delayed(us) => {
+                self.latency_us = Some(clamp_safe(self.latency_us.unwrap_or(0) + clamp_safe(us)))
+            }
             Step::Held(true) => self.held = Some((now, place, Place::MAX)),
             Step::Held(false) => self.held = self.held.map(|(since, from, _)| (since, from, place)),
             _ => {}
@@ -237,26 +246,26 @@ impl MessageRecord {
         (from < at && at <= to).then_some(since)
     }
 
-    /// The server that waits for the answer.
+    /// The server that waits for the response.
     const fn caller(&self) -> u32 {
-        if self.is_answer { self.to } else { self.from }
+        if self.is_response { self.to } else { self.from }
     }
 
     /// Whether the message was dropped when sent, because its link was cut.
-    fn is_lost_at_once(&self) -> bool {
+    fn is_lost_on_send(&self) -> bool {
         self.end == Some(self.sent)
     }
 }
 
 /// Indexes the trace in a single pass.
 #[derive(Debug, Default)]
-struct Reader {
+struct Indexer {
     /// The first line of the current batch. Results for earlier lines are final.
     first: Place,
     /// Message arrivals and losses in this batch: the line and the message index.
     ends: Vec<(Place, usize)>,
-    /// The latest message of each request: its index into `ways`, and whether its link was cut when
-    /// it was sent.
+    /// The latest message of each request: its index into `records`, and whether its link was cut
+    /// when it was sent.
     open: SortedMap<u64, (usize, bool)>,
     vote_encoding: VoteEncoding,
     stores: SortedSet<u32>,
@@ -267,17 +276,17 @@ struct Reader {
     votes: SortedMap<u32, (u64, i64)>,
 }
 
-impl Reader {
-    fn take(&mut self, timed: &Timed<'_>, place: Place, ways: &mut Vec<MessageRecord>) {
+impl Indexer {
+    fn process(&mut self, timed: &Timed<'_>, place: Place, records: &mut Vec<MessageRecord>) {
         // Keep time monotonic, even for a malformed file.
-        self.us = self.us.max(safe(timed.us));
+        self.us = self.us.max(clamp_safe(timed.us));
         let here = (place, self.us);
         match &timed.line {
             Line::Start { server, size, .. } => {
                 self.stores.insert(store_of(*server));
                 if timed.group == 0 {
                     // All servers of a lab start together.
-                    self.stores.extend(0..(*size).min(STORES_MAX));
+                    self.stores.extend(0..(*size).min(MAX_STORES));
                 }
                 self.down.remove(server);
             }
@@ -299,93 +308,93 @@ impl Reader {
                 }
             }
             Line::Request(request) => {
-                let asks = (Kind::of(request.call), request.fields.term());
+                let request_info = (Kind::from_method(request.call), request.fields.term());
                 if let Some((term, vote)) = self.votes.get(&request.from)
-                    && asks == (Kind::Vote, Some(*term))
+                    && request_info == (Kind::Vote, Some(*term))
                 {
                     self.vote_encoding.learn(request.from, *vote);
                 }
-                let way = MessageRecord {
+                let record = MessageRecord {
                     request: here.0,
-                    asks,
-                    is_answer: false,
+                    request_info,
+                    is_response: false,
                     from: request.from,
                     to: request.to,
                     sent: here,
-                    takes_us: None,
+                    latency_us: None,
                     held: None,
                     end: None,
                     loss: None,
                 };
-                self.send(request.rpc, way, ways);
+                self.send(request.rpc, record, records);
             }
             // A delivered TinyKV message is not lost. It just gets no reply.
             Line::Progress {
                 rpc,
                 step: Step::Lost,
-            } if timed.group > 0 && self.has_arrived(*rpc, ways) => {}
-            Line::Progress { rpc, step } => self.progress(*rpc, step, here, ways),
+            } if timed.group > 0 && self.has_arrived(*rpc, records) => {}
+            Line::Progress { rpc, step } => self.on_progress(*rpc, step, here, records),
             _ => {}
         }
     }
 
-    fn has_arrived(&self, rpc: u64, ways: &[MessageRecord]) -> bool {
-        let newest = self.open.get(&rpc);
-        newest.is_some_and(|(way, _)| ways[*way].end.is_some())
+    fn has_arrived(&self, rpc: u64, records: &[MessageRecord]) -> bool {
+        let latest = self.open.get(&rpc);
+        latest.is_some_and(|(record, _)| records[*record].end.is_some())
     }
 
-    fn progress(
+    fn on_progress(
         &mut self,
         rpc: u64,
         step: &Step<'_>,
         here: (Place, u64),
-        ways: &mut Vec<MessageRecord>,
+        records: &mut Vec<MessageRecord>,
     ) {
         let Some((at, is_cut)) = self.open.get(&rpc).copied() else {
             return;
         };
-        let way = ways[at];
+        let record = records[at];
         let (end, loss) = match step {
-            Step::There | Step::Back(_) => (here, None),
-            Step::Unsaved | Step::Takes(_) | Step::Later(_) | Step::Held(_) => {
-                ways[at].travel(step, here);
+            Step::Delivered | Step::Returned(_) => (here, None),
+            Step::Unsaved | Step::Latency(_) | Step::Delayed(_) | Step::Held(_) => {
+                records[at].update_delivery(step, here);
                 return;
             }
-            Step::Answered => {
-                let answer = MessageRecord {
-                    is_answer: true,
-                    from: way.to,
-                    to: way.from,
+            Step::Responded => {
+                let response = MessageRecord {
+                    is_response: true,
+                    from: record.to,
+                    to: record.from,
                     sent: here,
-                    takes_us: None,
+                    latency_us: None,
                     held: None,
                     end: None,
-                    ..way
+                    ..record
                 };
-                self.send(rpc, answer, ways);
+                self.send(rpc, response, records);
                 return;
             }
             Step::Lost => {
-                let is_down = self.down.contains(&way.to);
-                let is_cut_now = self.blocked.contains(&(way.from, way.to));
+                let is_down = self.down.contains(&record.to);
+                let is_cut_now = self.blocked.contains(&(record.from, record.to));
                 let loss = match (is_cut || is_cut_now, is_down) {
                     (true, _) => LossReason::Cut,
                     (false, true) => LossReason::Down,
-                    (false, false) => LossReason::Chance,
+                    (false, false) => LossReason::Random,
                 };
                 // The caller sees the failure later, but the message was never sent. If an earlier
                 // batch already showed it in flight, it is lost now instead.
-                let never_left = (is_cut || is_down) && way.sent.0 >= self.first;
-                (if never_left { way.sent } else { here }, Some(loss))
+                let never_sent = (is_cut || is_down) && record.sent.0 >= self.first;
+                (if never_sent { record.sent } else { here }, Some(loss))
             }
         };
-        (ways[at].end, ways[at].loss) = (Some(end), loss);
+        (records[at].end, records[at].loss) = (Some(end), loss);
         self.ends.push((end.0, at));
     }
 
-    fn send(&mut self, rpc: u64, way: MessageRecord, ways: &mut Vec<MessageRecord>) {
-        let is_cut = self.blocked.contains(&(way.from, way.to));
-        self.open.insert(rpc, (ways.len(), is_cut));
-        ways.push(way);
+    fn send(&mut self, rpc: u64, record: MessageRecord, records: &mut Vec<MessageRecord>) {
+        let is_cut = self.blocked.contains(&(record.from, record.to));
+        self.open.insert(rpc, (records.len(), is_cut));
+        records.push(record);
     }
 }

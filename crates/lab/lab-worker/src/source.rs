@@ -5,11 +5,11 @@ use lab_protocol::view::SourceLine;
 use trace::Code;
 
 /// Replacement for a tab character.
-const TAB: &str = "    ";
+const TAB_SPACES: &str = "    ";
 /// Maximum line length in characters. Longer lines are truncated.
-const LINE_MAX: usize = 200;
+const MAX_LINE_CHARS: usize = 200;
 /// Maximum number of lines to search upward for the enclosing `if`.
-const CONDITION_MAX: usize = 7;
+const MAX_CONDITION_DISTANCE: usize = 7;
 
 /// The line of `code` with `around` lines of context, extended to a nearby enclosing `if` unless
 /// `around` is 0. Empty if the program has no such line.
@@ -18,14 +18,18 @@ pub(crate) fn quote(program: &Program, code: &Code, around: u32) -> Vec<SourceLi
         return Vec::new();
     };
     let first = code.line.saturating_sub(around);
-    let condition = condition(&file.text, code.line).filter(|_| around > 0);
+    let condition = enclosing_condition(&file.text, code.line).filter(|_| around > 0);
     let range = first.min(condition.unwrap_or(first))..=code.line.saturating_add(around);
     let numbered = (1..).zip(file.text.lines());
     let near = numbered.skip_while(|(number, _)| !range.contains(number));
     let near = near.take_while(|(number, _)| range.contains(number));
     let line = |(number, text): (u32, &str)| SourceLine {
         number,
-        text: text.replace('\t', TAB).chars().take(LINE_MAX).collect(),
+        text: text
+            .replace('\t', TAB_SPACES)
+            .chars()
+            .take(MAX_LINE_CHARS)
+            .collect(),
         is_marked: number == code.line,
     };
     let mut lines: Vec<SourceLine> = near.map(line).collect();
@@ -48,11 +52,11 @@ pub(crate) fn quote(program: &Program, code: &Code, around: u32) -> Vec<SourceLi
 }
 
 /// The line number of the `if` whose block contains line `number`.
-fn condition(text: &str, number: u32) -> Option<u32> {
+fn enclosing_condition(text: &str, number: u32) -> Option<u32> {
     let lines = (1..=number).zip(text.lines());
     let mut lines: Vec<_> = lines.filter(|(_, text)| !text.trim().is_empty()).collect();
     let depth = indentation(lines.pop()?.1);
-    let mut near = lines.into_iter().rev().take(CONDITION_MAX);
+    let mut near = lines.into_iter().rev().take(MAX_CONDITION_DISTANCE);
     let (head, text) = near.find(|(_, text)| indentation(text) < depth)?;
     text.contains("if ").then_some(head)
 }
@@ -62,7 +66,7 @@ fn indentation(line: &str) -> usize {
 }
 
 /// The lines of a method, from its signature to its closing brace. Empty if it does not exist.
-pub(crate) fn function(program: &Program, name: &str) -> Vec<SourceLine> {
+pub(crate) fn method_lines(program: &Program, name: &str) -> Vec<SourceLine> {
     let head = format!(") {name}(");
     let mut lines = Vec::new();
     let all = program.files.iter();
@@ -72,7 +76,7 @@ pub(crate) fn function(program: &Program, name: &str) -> Vec<SourceLine> {
         lines.push(SourceLine {
             number,
             // Half a tab, because the whole function must fit beside the stage.
-            text: text.replace('\t', &TAB[2..]),
+            text: text.replace('\t', &TAB_SPACES[2..]),
             is_marked: false,
         });
         if text == "}" {
@@ -110,7 +114,7 @@ mod tests {
             let mut program = program();
             let steps = "\t\tstep()\n".repeat(between);
             program.files[0].text = format!("\t{head} {{\n{steps}\t\tvote()\n\t}}\n");
-            let line = u32::try_from(between).expect("few lines") + 2;
+            let line = u32::try_from(between).expect("line number should fit in u32") + 2;
             quote(&program, &code(line), 1)[0].text.clone()
         };
         assert_eq!(first("if isFree", 6), "if isFree {");

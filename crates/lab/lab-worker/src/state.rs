@@ -6,8 +6,8 @@ mod parts;
 use std::rc::Rc;
 
 use lab::{
-    Bug, Cause, DiskHistory, Length, Program, Progress, Refusal, RunResult, Schedule, StoreHistory,
-    UnreadableRun,
+    Bug, Cause, DiskHistory, Length, Program, Progress, ReadRunError, Refusal, RunResult, Schedule,
+    StoreHistory,
 };
 use lab_protocol::{Fold, ScheduleId};
 use log_check::{
@@ -19,7 +19,7 @@ use types::sorted::SortedSet;
 use crate::lesson::Lesson;
 
 pub(crate) use self::{
-    earlier::{Fate, OldBug, PreviousBuild},
+    earlier::{BugStatus, OldBug, PreviousBuild},
     parts::{Part, parts, short_name},
 };
 
@@ -38,7 +38,7 @@ pub(crate) enum Failure {
     /// The named file is not a valid program built by the kit.
     Refused(String, Refusal),
     /// The named file is a saved run that cannot be read.
-    BadRun(String, UnreadableRun),
+    BadRun(String, ReadRunError),
     /// The browser failed to start a worker, with this error.
     NoWorker(String),
 }
@@ -71,7 +71,7 @@ pub(crate) struct Build {
 
 /// The run that is shown.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Shown {
+pub(crate) struct ShownRun {
     /// The schedule of the run.
     pub schedule: Schedule,
     /// Why the run failed. `None` until the rerun finishes, unless the search recorded the cause.
@@ -109,7 +109,7 @@ pub(crate) struct Shown {
     /// The reader's progress, if this is the lesson's run.
     pub lesson: Option<Lesson>,
     /// Whether the user has taken over the servers, which suspends the test.
-    pub is_by_hand: bool,
+    pub is_taken_over: bool,
     /// Whether the run was sent to the stage. Only such a run receives the stage's events.
     pub(crate) is_staged: bool,
     /// The first rendered row of the selected store's databases.
@@ -125,7 +125,7 @@ pub(crate) struct SavedProgram {
     pub program: Rc<Program>,
 }
 
-impl Shown {
+impl ShownRun {
     /// Creates the state for a run that has not loaded yet.
     pub(crate) fn new(schedule: Schedule) -> Self {
         Self {
@@ -147,7 +147,7 @@ impl Shown {
             saved: None,
             log: None,
             lesson: None,
-            is_by_hand: false,
+            is_taken_over: false,
             is_staged: false,
             first_row: 0,
         }
@@ -163,11 +163,11 @@ pub(crate) struct State {
     /// The most recent valid build.
     pub build: Option<Build>,
     /// The open run, or `None` while the test list is shown.
-    pub shown: Option<Shown>,
+    pub shown: Option<ShownRun>,
     /// The expanded lists.
     pub unfolded: SortedSet<Fold>,
     /// The interactive session without a test, if the stage shows one.
-    pub servers: Option<Shown>,
+    pub servers: Option<ShownRun>,
     /// Whether the page shows the cluster instead.
     pub is_hidden: bool,
     /// Whether to resume the search when the user returns from the cluster.
@@ -185,19 +185,19 @@ impl State {
     }
 
     /// The run that owns the stage. The stage closes when there is none, see [`Self::update`].
-    pub(crate) fn staged(&mut self) -> Option<&mut Shown> {
+    pub(crate) fn staged(&mut self) -> Option<&mut ShownRun> {
         let shown = self.shown.as_mut().or(self.servers.as_mut());
         shown.filter(|shown| shown.is_staged)
     }
 
     /// The bug that a run exposes.
-    pub(crate) fn bug_of(&self, run: Schedule) -> Option<&Bug> {
+    pub(crate) fn find_bug(&self, run: Schedule) -> Option<&Bug> {
         let bugs = &self.build.as_ref()?.search.progress.bugs;
-        bugs.iter().find(|bug| shows(bug, run))
+        bugs.iter().find(|bug| exposes_bug(bug, run))
     }
 
     /// A run that shows the same bug as the shown one, with fewer faults or sooner.
-    pub(crate) fn shorter(&self) -> Option<(Length, Schedule)> {
+    pub(crate) fn shorter_run(&self) -> Option<(Length, Schedule)> {
         let shown = self.shown.as_ref().filter(|shown| shown.saved.is_none())?;
         let (length, cause) = (shown.result.as_ref()?.length, shown.cause.as_ref()?);
         let bugs = &self.build.as_ref()?.search.progress.bugs;
@@ -209,7 +209,7 @@ impl State {
     /// if there is no other failure.
     pub(crate) fn next_failure(&self) -> Option<Schedule> {
         let bugs = &self.build.as_ref()?.search.progress.bugs;
-        let runs = |bug: &Bug| -> Vec<Schedule> { runs_of(bug).collect() };
+        let runs = |bug: &Bug| -> Vec<Schedule> { bug_schedules(bug).collect() };
         let runs: Vec<_> = bugs.iter().map(runs).collect();
         let longest = runs.iter().map(Vec::len).max().unwrap_or(0);
         let turn = |nth: usize| runs.iter().filter_map(move |runs| runs.get(nth));
@@ -224,7 +224,7 @@ impl State {
 
 impl Search {
     /// Estimated wall-clock milliseconds remaining, or `None` before the first result.
-    pub(crate) fn left_ms(&self) -> Option<u64> {
+    pub(crate) fn remaining_ms(&self) -> Option<u64> {
         let Progress {
             runs,
             planned,
@@ -250,20 +250,20 @@ impl Search {
     }
 }
 
-pub(crate) const fn id(schedule: Schedule) -> ScheduleId {
+pub(crate) const fn schedule_id(schedule: Schedule) -> ScheduleId {
     (schedule.test, schedule.number)
 }
 
 /// Whether this run exposes the bug.
-fn shows(bug: &Bug, run: Schedule) -> bool {
-    bug.first == run || bug.shortest.1 == run || runs_of(bug).any(|one| one == run)
+fn exposes_bug(bug: &Bug, run: Schedule) -> bool {
+    bug.first == run || bug.shortest.1 == run || bug_schedules(bug).any(|other| other == run)
 }
 
 /// The runs that expose a bug.
-fn runs_of(bug: &Bug) -> impl Iterator<Item = Schedule> {
-    bug.tests.iter().flat_map(|of| {
-        let test = of.test;
-        of.schedules.iter().map(move |number| Schedule {
+fn bug_schedules(bug: &Bug) -> impl Iterator<Item = Schedule> {
+    bug.tests.iter().flat_map(|bug_test| {
+        let test = bug_test.test;
+        bug_test.schedules.iter().map(move |number| Schedule {
             test,
             number: *number,
         })

@@ -51,14 +51,14 @@ pub(crate) fn steps(cause: &Cause) -> Vec<Step> {
             code: still.line().cloned(),
             moment: None,
         }),
-        Cause::Crash(Crash::NoEnd(waiting)) => {
+        Cause::Crash(Crash::Timeout(waiting)) => {
             let waits = |one: &Waiting| at(one.title().into(), &one.code);
             steps.extend(waiting.iter().map(waits));
         }
         Cause::Crash(Crash::Panic { message, code }) => {
             steps.extend(code.iter().map(|code| at(message.as_str().into(), code)));
         }
-        Cause::Crash(Crash::NoMemory(code)) | Cause::StackFull(code) => {
+        Cause::Crash(Crash::OutOfMemory(code)) | Cause::StackOverflow(code) => {
             steps.extend(code.iter().map(|code| at(cause.kind().into(), code)));
         }
         _ => {}
@@ -69,10 +69,10 @@ pub(crate) fn steps(cause: &Cause) -> Vec<Step> {
 
 /// The step at which a run opens: the violation if there is one, otherwise the step at the
 /// responsible line, otherwise the last step with a known time.
-pub(crate) fn first(steps: &[Step], cause: &Cause) -> Option<usize> {
-    let last = |is_it: &dyn Fn(&Step) -> bool| {
+pub(crate) fn initial_step(steps: &[Step], cause: &Cause) -> Option<usize> {
+    let last = |is_match: &dyn Fn(&Step) -> bool| {
         let mut steps = steps.iter();
-        steps.rposition(|step| step.us.is_some() && is_it(step))
+        steps.rposition(|step| step.us.is_some() && is_match(step))
     };
     last(&|step| step.is_proof)
         .or_else(|| last(&|step| step.code.is_some() && step.code.as_ref() == cause.code()))
@@ -80,7 +80,7 @@ pub(crate) fn first(steps: &[Step], cause: &Cause) -> Option<usize> {
 }
 
 /// The steps that the timeline can mark.
-pub(crate) fn moments(steps: &[Step]) -> Vec<WatchedMoment> {
+pub(crate) fn timeline_moments(steps: &[Step]) -> Vec<WatchedMoment> {
     let moment = |(number, step): (u32, &Step)| {
         Some(WatchedMoment {
             number,
@@ -122,12 +122,14 @@ mod tests {
             step(Some(8), 4),
             step(Some(9), 2),
         ];
-        assert_eq!(first(&steps, &panic(4)), Some(2));
-        assert_eq!(first(&steps, &panic(7)), Some(3));
-        assert_eq!(first(&steps[..1], &panic(4)), None);
+        assert_eq!(initial_step(&steps, &panic(4)), Some(2));
+        assert_eq!(initial_step(&steps, &panic(7)), Some(3));
+        assert_eq!(initial_step(&steps[..1], &panic(4)), None);
         (steps[1].is_proof, steps[3].is_proof) = (true, true);
-        assert_eq!(first(&steps, &panic(4)), Some(3));
-        let numbers = moments(&steps).into_iter().map(|moment| moment.number);
+        assert_eq!(initial_step(&steps, &panic(4)), Some(3));
+        let numbers = timeline_moments(&steps)
+            .into_iter()
+            .map(|moment| moment.number);
         assert_eq!(numbers.collect::<Vec<_>>(), [2, 3, 4]);
     }
 }

@@ -3,15 +3,15 @@
 use lab::Order;
 use types::{
     action::{Action, Misuse},
-    frame::{Frame, Happening, Life},
+    frame::{Frame, ProcessStatus, TimelineItem},
     raft::Preset,
     time::VirtualTime,
     verdict::{Invariant, Violation},
 };
 
 use crate::{
-    live::misuse,
-    message::{INSTANT_US, event, safe, store},
+    live::to_misuse,
+    message::{INSTANT_US, clamp_safe, event_id, store_id},
     run::{MessageRecord, TraceRun},
     world::{Group, World},
 };
@@ -19,20 +19,20 @@ use crate::{
 impl TraceRun {
     /// Whether this is a TinyKV run.
     pub(crate) fn has_stores(&self) -> bool {
-        !self.history.lives.is_empty()
+        !self.history.status_changes.is_empty()
     }
 
     /// Adds TinyKV state to a frame. A store's status is independent of its peers.
-    pub(crate) fn draw_stores(&self, frame: &mut Frame, world: &World) {
+    pub(crate) fn add_stores(&self, frame: &mut Frame, world: &World) {
         if !self.has_stores() {
             return;
         }
-        frame.scheduler = Some(Life::Up);
+        frame.scheduler = Some(ProcessStatus::Up);
         frame.settings.preset = Preset::TinyKv;
         // The trace does not include the split threshold.
         frame.settings.region_max_bytes = 0;
         let regions = &mut frame.regions;
-        regions.sort_by(|one, other| one.region.start.cmp(&other.region.start));
+        regions.sort_by(|a, b| a.region.start.cmp(&b.region.start));
         for (id, shown) in self.stores().iter().zip(&mut frame.stores) {
             let runs_peer = |group: &Group| {
                 let peer = group.servers.get(*id as usize);
@@ -43,8 +43,8 @@ impl TraceRun {
                 false => self.history.is_up(*id, frame.now.get()),
             };
             let life = match is_up {
-                Some(true) => Life::Up,
-                Some(false) => Life::Crashed,
+                Some(true) => ProcessStatus::Up,
+                Some(false) => ProcessStatus::Crashed,
                 None => continue,
             };
             if shown.life != life {
@@ -55,18 +55,18 @@ impl TraceRun {
 
     /// Whether a message is still in flight. A store discards some messages before they reach a
     /// peer, which the trace does not record.
-    pub(crate) fn is_on_its_way(&self, way: &MessageRecord, now: VirtualTime) -> bool {
-        let due = way.sent.1 + way.takes_us.unwrap_or(INSTANT_US);
-        !self.has_stores() || way.end.is_some() || now.get() <= due
+    pub(crate) fn is_in_flight(&self, record: &MessageRecord, now: VirtualTime) -> bool {
+        let due = record.sent.1 + record.latency_us.unwrap_or(INSTANT_US);
+        !self.has_stores() || record.end.is_some() || now.get() <= due
     }
 
     /// Store crashes and restarts, and the user's region operations, in no particular order.
-    pub(crate) fn store_actions(&self) -> impl Iterator<Item = Happening> {
-        let lives = self.history.lives.iter().filter_map(|change| {
+    pub(crate) fn store_actions(&self) -> impl Iterator<Item = TimelineItem> {
+        let lives = self.history.status_changes.iter().filter_map(|change| {
             let before = self
                 .history
                 .is_up(change.store, change.us.saturating_sub(1));
-            let store = store(change.store);
+            let store = store_id(change.store);
             let action = match change.is_up {
                 true => before.map(|_| Action::Start { store })?,
                 false => Action::Crash { store },
@@ -74,28 +74,28 @@ impl TraceRun {
             Some((change.us, action))
         });
         let operations = self.history.operations.iter();
-        let operations = operations.filter(|one| !matches!(one.action, Action::Submit { .. }));
-        let operations = operations.map(|one| (one.begun_us, one.action.clone()));
+        let operations = operations.filter(|item| !matches!(item.action, Action::Submit { .. }));
+        let operations = operations.map(|item| (item.started_us, item.action.clone()));
         lives.chain(operations).map(|(us, action)| {
-            let at = VirtualTime::new(safe(us));
-            let event = event(self.after(at));
-            Happening::Act { at, event, action }
+            let at = VirtualTime::new(clamp_safe(us));
+            let event = event_id(self.after(at));
+            TimelineItem::Act { at, event, action }
         })
     }
 
     /// Translates the actions that TinyKV handles differently from the servers of a lab.
-    pub(crate) fn store_order(&self, action: &Action) -> Option<Result<Order, Misuse>> {
+    pub(crate) fn tinykv_order(&self, action: &Action) -> Option<Result<Order, Misuse>> {
         match action {
             _ if !self.has_stores() => None,
             Action::Submit { .. } | Action::Operator { .. } | Action::Admin { .. } => {
-                Some(Order::operation(action).map_err(misuse))
+                Some(Order::operation(action).map_err(to_misuse))
             }
             _ => None,
         }
     }
 
     /// Whether the store start or stop requested by `action` is still pending.
-    pub(crate) fn awaits_store(&self, action: &Action) -> bool {
+    pub(crate) fn is_store_change_pending(&self, action: &Action) -> bool {
         let (store, is_up) = match action {
             Action::Crash { store } => (store, false),
             Action::Start { store } => (store, true),
@@ -106,14 +106,14 @@ impl TraceRun {
     }
 
     /// Attributes a wrong response to the store that sent it. The checker knows only the client.
-    pub(crate) fn blame_store(&self, mut violation: Violation) -> Violation {
-        let is_it = |us: u64| us == violation.moment.at.get();
+    pub(crate) fn attribute_to_store(&self, mut violation: Violation) -> Violation {
+        let is_match = |us: u64| us == violation.moment.at.get();
         let mut operations = self.history.operations.iter();
-        let wrong = operations.rfind(|one| one.end.as_ref().is_some_and(|end| is_it(end.us)));
+        let wrong = operations.rfind(|item| item.end.as_ref().is_some_and(|end| is_match(end.us)));
         if violation.invariant == Invariant::Linearizable
-            && let Some((_, asked)) = wrong.and_then(|one| one.sendings.last())
+            && let Some((_, last_store)) = wrong.and_then(|item| item.attempts.last())
         {
-            violation.store = store(*asked);
+            violation.store = store_id(*last_store);
         }
         violation
     }

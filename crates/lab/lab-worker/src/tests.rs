@@ -17,12 +17,12 @@ use types::{id::RegionId, time::VirtualTime};
 
 use crate::{
     Controller,
-    state::{Failure, Fate, File, Search, State, id},
+    state::{BugStatus, Failure, File, Search, State, schedule_id},
     update::{Effect, Event, MORE_RUNS, Task},
-    view::search::{time, title},
+    view::search::{format_duration, title},
 };
 
-const RAFT: &str = "package raft
+const RAFT_SOURCE: &str = "package raft
 
 \tif args.Term >= rf.currentTerm {
 \t\trf.votedFor = -1
@@ -36,7 +36,7 @@ pub(crate) fn program() -> Program {
             .into(),
         files: vec![SourceFile {
             name: "raft.go".to_owned(),
-            text: RAFT.to_owned(),
+            text: RAFT_SOURCE.to_owned(),
         }],
         ..Program::default()
     }
@@ -67,7 +67,7 @@ fn bug(line: u32, test: u16, schedules: &[u32]) -> Bug {
         shortest: (Length::default(), run(test, schedules[0])),
         tests: vec![BugTest {
             test,
-            runs: u32::try_from(schedules.len()).expect("few"),
+            runs: u32::try_from(schedules.len()).expect("count should fit in u32"),
             passed: 0,
             schedules: schedules.to_vec(),
         }],
@@ -110,7 +110,7 @@ enum View {
     Run(RunKind),
 }
 
-fn page(state: &State) -> View {
+fn current_page(state: &State) -> View {
     match crate::view::view(state).page {
         Page::Start => View::Start,
         Page::Tests(_) => View::Tests,
@@ -118,15 +118,15 @@ fn page(state: &State) -> View {
     }
 }
 
-const fn show(schedule: Schedule) -> Event {
-    Event::Command(Command::Show(id(schedule)))
+const fn show_event(schedule: Schedule) -> Event {
+    Event::Command(Command::Show(schedule_id(schedule)))
 }
 
-const fn rerun(schedule: Schedule) -> Effect {
+const fn rerun_effect(schedule: Schedule) -> Effect {
     Effect::Task(Task::Rerun(schedule))
 }
 
-fn with(state: &mut State, found: Search) {
+fn load_build(state: &mut State, found: Search) {
     state.update(Event::Chosen(file("raft.wasm")));
     state.update(Event::Opened(Rc::new(program())));
     state.update(Event::Searched(found));
@@ -143,59 +143,68 @@ fn invalid_file_reports_error_and_keeps_state() {
         assert_eq!(state.failure, Some(failure));
     };
     refuse(&mut state);
-    assert_eq!(page(&state), View::Start);
-    with(&mut state, search(10, vec![bug(4, 0, &[3])]));
-    assert_eq!((page(&state), &state.failure), (View::Tests, &None));
+    assert_eq!(current_page(&state), View::Start);
+    load_build(&mut state, search(10, vec![bug(4, 0, &[3])]));
+    assert_eq!((current_page(&state), &state.failure), (View::Tests, &None));
     let before = state.build.clone();
     refuse(&mut state);
-    assert_eq!((page(&state), state.build), (View::Tests, before));
+    assert_eq!((current_page(&state), state.build), (View::Tests, before));
 }
 
 #[test]
 fn title_summarizes_search_state() {
-    let words = english();
-    let say = |search: &Search| words.say(&title(search));
-    assert_eq!(say(&Search::default()), "Running the first schedules");
-    assert_eq!(say(&search(1, Vec::new())), "Running the first schedules");
-    assert_eq!(say(&search(90, Vec::new())), "No bugs yet");
-    assert_eq!(say(&search(600, Vec::new())), "No bugs in 600 schedules");
-    assert_eq!(say(&search(9, vec![bug(4, 0, &[3])])), "1 bug found");
+    let locale = english_locale();
+    let title_for = |search: &Search| locale.translate(&title(search));
+    assert_eq!(title_for(&Search::default()), "Running the first schedules");
+    assert_eq!(
+        title_for(&search(1, Vec::new())),
+        "Running the first schedules"
+    );
+    assert_eq!(title_for(&search(90, Vec::new())), "No bugs yet");
+    assert_eq!(
+        title_for(&search(600, Vec::new())),
+        "No bugs in 600 schedules"
+    );
+    assert_eq!(title_for(&search(9, vec![bug(4, 0, &[3])])), "1 bug found");
     let two = vec![bug(4, 0, &[3]), bug(9, 1, &[1])];
-    assert_eq!(say(&search(600, two)), "2 bugs found");
-    assert_eq!(search(100, Vec::new()).left_ms(), Some(250_000));
+    assert_eq!(title_for(&search(600, two)), "2 bugs found");
+    assert_eq!(search(100, Vec::new()).remaining_ms(), Some(250_000));
     for (ms, text) in [
         (900, "1 second"),
         (119_000, "119 seconds"),
         (250_000, "4 minutes"),
         (46_800_000, "13 hours"),
     ] {
-        assert_eq!(words.say(&time(ms)), text);
+        assert_eq!(locale.translate(&format_duration(ms)), text);
     }
 }
 
 #[test]
 fn title_does_not_count_unknown_results_as_success() {
-    let words = english();
-    let say = |passed, unclear| {
+    let locale = english_locale();
+    let title_for = |passed, unclear| {
         let mut search = search(600, Vec::new());
         search.is_running = false;
         let second = &mut search.progress.tests[1];
-        (second.passed, second.unclear) = (passed, unclear);
-        words.say(&title(&search))
+        (second.passed, second.inconclusive) = (passed, unclear);
+        locale.translate(&title(&search))
     };
-    assert_eq!(say(0, 300), "1 test is inconclusive");
-    assert_eq!(say(0, 0), "1 test has not run yet");
-    assert_eq!(say(100, 200), "No bugs in 400 schedules");
+    assert_eq!(title_for(0, 300), "1 test is inconclusive");
+    assert_eq!(title_for(0, 0), "1 test has not run yet");
+    assert_eq!(title_for(100, 200), "No bugs in 400 schedules");
 }
 
 #[test]
 fn next_failure_cycles_through_bugs() {
     let mut state = State::default();
-    with(
+    load_build(
         &mut state,
         search(90, vec![bug(4, 0, &[3, 5]), bug(9, 1, &[1])]),
     );
-    assert_eq!(state.update(show(run(0, 3))), [rerun(run(0, 3))]);
+    assert_eq!(
+        state.update(show_event(run(0, 3))),
+        [rerun_effect(run(0, 3))]
+    );
     // The search has kept the cause of the first run.
     assert!(
         state
@@ -204,12 +213,15 @@ fn next_failure_cycles_through_bugs() {
             .is_some_and(|shown| shown.cause.is_some())
     );
     for next in [run(1, 1), run(0, 5), run(0, 3)] {
-        assert_eq!(state.update(Event::Command(Command::Next)), [rerun(next)]);
+        assert_eq!(
+            state.update(Event::Command(Command::Next)),
+            [rerun_effect(next)]
+        );
     }
     state.update(Event::Command(Command::Back));
-    assert_eq!(page(&state), View::Tests);
-    with(&mut state, search(90, vec![bug(4, 0, &[3])]));
-    state.update(show(run(0, 3)));
+    assert_eq!(current_page(&state), View::Tests);
+    load_build(&mut state, search(90, vec![bug(4, 0, &[3])]));
+    state.update(show_event(run(0, 3)));
     assert_eq!(state.next_failure(), None);
 }
 
@@ -218,47 +230,57 @@ fn shorter_run_of_shown_bug_is_offered() {
     let (mut state, mut bug) = (State::default(), bug(4, 0, &[3, 5]));
     let length = |faults| Length { faults, ms: 900 };
     bug.shortest = (length(1), run(0, 5));
-    with(&mut state, search(90, vec![bug.clone()]));
+    load_build(&mut state, search(90, vec![bug.clone()]));
     for (number, faults, shorter) in [(3, 2, Some(bug.shortest)), (5, 1, None)] {
-        state.update(show(run(0, number)));
+        state.update(show_event(run(0, number)));
         state.update(Event::Ran(Box::new(RunResult {
             cause: Some(bug.cause.clone()),
             length: length(faults),
             ..RunResult::hung(run(0, number), 900)
         })));
-        assert_eq!(state.shorter(), shorter);
+        assert_eq!(state.shorter_run(), shorter);
     }
 }
 
 #[test]
 fn new_build_reports_status_of_old_bugs() {
     let mut state = State::default();
-    with(
+    load_build(
         &mut state,
         search(90, vec![bug(4, 0, &[3, 5]), bug(9, 1, &[1, 2])]),
     );
-    let fates = |state: &State| -> Vec<Fate> {
-        let old = state.build.as_ref().expect("a build").old_bugs();
-        old.iter().map(|old| old.fate).collect()
+    let statuses = |state: &State| -> Vec<BugStatus> {
+        let old = state
+            .build
+            .as_ref()
+            .expect("build should be loaded")
+            .old_bugs();
+        old.iter().map(|old| old.status).collect()
     };
-    assert_eq!(fates(&state), []);
+    assert_eq!(statuses(&state), []);
     let mut again = search(3, vec![bug(12, 1, &[2])]);
-    again.progress.again = 1;
-    with(&mut state, again);
-    assert_eq!(fates(&state), [Fate::Open, Fate::Stays(1)]);
+    again.progress.pending_reruns = 1;
+    load_build(&mut state, again);
+    assert_eq!(
+        statuses(&state),
+        [BugStatus::Pending, BugStatus::Failing(1)]
+    );
     let mut ended = search(4, vec![bug(12, 1, &[2])]);
     ended.progress.fixed = vec![run(0, 3)];
     state.update(Event::Searched(ended.clone()));
-    assert_eq!(fates(&state), [Fate::Inconclusive(1), Fate::Stays(1)]);
+    assert_eq!(
+        statuses(&state),
+        [BugStatus::Inconclusive(1), BugStatus::Failing(1)]
+    );
     ended.progress.fixed.push(run(0, 5));
     state.update(Event::Searched(ended));
-    assert_eq!(fates(&state), [Fate::Gone, Fate::Stays(1)]);
+    assert_eq!(statuses(&state), [BugStatus::Fixed, BugStatus::Failing(1)]);
 }
 
 #[test]
 fn search_pauses_while_cluster_is_shown() {
     let mut state = State::default();
-    with(&mut state, search(90, Vec::new()));
+    load_build(&mut state, search(90, Vec::new()));
     assert_eq!(
         state.update(Event::Visible(false)),
         [Effect::Task(Task::Stop)]
@@ -282,11 +304,11 @@ fn search_pauses_while_cluster_is_shown() {
     assert!(state.unfolded.contains(&fold));
 }
 
-fn hanging(schedule: Schedule) -> Box<RunResult> {
+fn hung_result(schedule: Schedule) -> Box<RunResult> {
     Box::new(RunResult::hung(schedule, 900))
 }
 
-fn saved(schedule: Schedule) -> Box<SavedRun> {
+fn saved_run(schedule: Schedule) -> Box<SavedRun> {
     Box::new(SavedRun {
         test: "TestSaved".to_owned(),
         result: RunResult::hung(schedule, 5),
@@ -296,19 +318,19 @@ fn saved(schedule: Schedule) -> Box<SavedRun> {
 
 /// A program with a run on the stage: a test run, live servers, a saved run, and the lesson.
 fn staged_states() -> [State; 4] {
-    let ways = [
-        vec![show(run(0, 3)), Event::Ran(hanging(run(0, 3)))],
+    let scenarios = [
+        vec![show_event(run(0, 3)), Event::Ran(hung_result(run(0, 3)))],
         vec![Event::Command(Command::StartServers)],
-        vec![Event::Read(Ok(saved(run(0, 3))))],
-        vec![Event::Lesson(Ok(saved(run(0, 3))))],
+        vec![Event::Read(Ok(saved_run(run(0, 3))))],
+        vec![Event::Lesson(Ok(saved_run(run(0, 3))))],
     ];
-    ways.map(|events| {
+    scenarios.map(|events| {
         let mut state = State::default();
-        with(&mut state, search(90, vec![bug(4, 0, &[3, 5])]));
+        load_build(&mut state, search(90, vec![bug(4, 0, &[3, 5])]));
         for event in events {
             state.update(event);
         }
-        state.staged().expect("a run").stage_us = Some(7);
+        state.staged().expect("run should be staged").stage_us = Some(7);
         state
     })
 }
@@ -321,7 +343,7 @@ fn new_program_closes_the_stage() {
             state.update(Event::Opened(Rc::new(program()))),
             [Effect::Close]
         );
-        assert_eq!(page(&state), View::Tests);
+        assert_eq!(current_page(&state), View::Tests);
     }
 }
 
@@ -340,11 +362,11 @@ fn failed_load_keeps_the_stage_and_back_closes_it() {
 fn next_run_ignores_events_of_the_previous_one() {
     let [mut state, ..] = staged_states();
     let effects = state.update(Event::Command(Command::Next));
-    assert_eq!(effects, [Effect::Close, rerun(run(0, 5))]);
+    assert_eq!(effects, [Effect::Close, rerun_effect(run(0, 5))]);
     let before = state.clone();
     assert_eq!(state.staged(), None);
     state.leave_stage();
-    state.update(Event::Ran(hanging(run(0, 3))));
+    state.update(Event::Ran(hung_result(run(0, 3))));
     assert_eq!(state, before);
 }
 
@@ -352,7 +374,7 @@ fn next_run_ignores_events_of_the_previous_one() {
 fn late_result_does_not_replace_a_saved_run() {
     let [_, _, mut state, _] = staged_states();
     let before = state.clone();
-    assert_eq!(state.update(Event::Ran(hanging(run(0, 3)))), []);
+    assert_eq!(state.update(Event::Ran(hung_result(run(0, 3)))), []);
     assert_eq!(state, before);
 }
 
@@ -361,7 +383,7 @@ fn live_servers_and_lesson_end_with_the_stage() {
     const RUN: View = View::Run(RunKind::Test);
     let views = staged_states().map(|mut state| {
         state.leave_stage();
-        page(&state)
+        current_page(&state)
     });
     assert_eq!(views, [RUN, View::Tests, RUN, View::Tests]);
 }
@@ -370,7 +392,7 @@ fn live_servers_and_lesson_end_with_the_stage() {
 fn program_that_opens_while_hidden_is_paused() {
     let mut state = State::default();
     state.update(Event::Visible(false));
-    with(&mut state, Search::default());
+    load_build(&mut state, Search::default());
     let effects = state.update(Event::Searched(search(1, Vec::new())));
     assert_eq!(effects, [Effect::Task(Task::Stop)]);
 }
@@ -393,7 +415,7 @@ impl Worker {
         self.0.handle(Event::Read(run));
         match &self.1.borrow()[0][..] {
             [FromLab::Watch(watch, _), FromLab::View(_)] => watch.run,
-            other => panic!("the run is not opened: {other:?}"),
+            other => panic!("expected the run to open, got {other:?}"),
         }
     }
 
@@ -402,8 +424,8 @@ impl Worker {
             to: Goal::Time(VirtualTime::new(us)),
             region: RegionId::new(1),
         };
-        let request = StageRequest::Conductor(Box::new(ToConductor::Replay { ask: 1, job }));
-        self.0.request(ToLab::Stage(run, request));
+        let request = StageRequest::Conductor(Box::new(ToConductor::Replay { id: 1, job }));
+        self.0.handle_request(ToLab::Stage(run, request));
     }
 
     /// The run in the view of each batch since the last call.
@@ -411,9 +433,9 @@ impl Worker {
         let run = |mut batch: Vec<FromLab>| match batch.pop() {
             Some(FromLab::View(view)) => match view.page {
                 Page::Run(run) => *run,
-                other => panic!("no run is shown: {other:?}"),
+                other => panic!("expected a run page, got {other:?}"),
             },
-            other => panic!("a batch ends with {other:?}"),
+            other => panic!("batch should end with a view, got {other:?}"),
         };
         self.1.take().into_iter().map(run).collect()
     }
@@ -446,13 +468,13 @@ fn view_follows_seeks_of_the_open_run_only() {
 fn answer_ends_with_its_run() {
     let mut worker = Worker::new();
     let has_answer = |worker: &Worker| {
-        let run = worker.views().pop().expect("a view");
+        let run = worker.views().pop().expect("expected a view");
         matches!(run.panels.first(), Some(Panel::Answer(_)))
     };
     worker.open_example();
     worker
         .0
-        .request(ToLab::Command(Command::Why(Some(Topic::Vote))));
+        .handle_request(ToLab::Command(Command::Why(Some(Topic::Vote))));
     assert!(has_answer(&worker));
     worker.open_example();
     assert!(!has_answer(&worker));
@@ -463,12 +485,16 @@ fn saved_file_contains_the_trace() {
     let mut worker = Worker::new();
     worker.open_example();
     let save = Command::Save { with_output: true };
-    worker.0.request(ToLab::Command(save));
-    let batch = worker.1.take().pop().expect("a reply");
+    worker.0.handle_request(ToLab::Command(save));
+    let batch = worker.1.take().pop().expect("expected a reply");
     let FromLab::Save { bytes, .. } = &batch[0] else {
-        panic!("nothing is saved: {batch:?}");
+        panic!("expected a saved file, got {batch:?}");
     };
-    let result = |bytes| SavedRun::read(bytes).expect("a run").result;
+    let result = |bytes| {
+        SavedRun::read(bytes)
+            .expect("saved run should parse")
+            .result
+    };
     assert_eq!(result(bytes), result(EXAMPLE));
 }
 
@@ -477,34 +503,38 @@ fn start_page_describes_the_example_run() {
     let mut worker = Worker::new();
     worker.open_example();
     let card = worker.views().remove(0).card;
-    let words = english();
-    assert_eq!(words.show(&card.title), words.t("example-title"));
+    let locale = english_locale();
+    assert_eq!(locale.format_arg(&card.title), locale.t("example-title"));
     assert_eq!(card.steps.len(), view::EXAMPLE.len());
     for (step, described) in card.steps.iter().zip(view::EXAMPLE) {
-        assert_eq!(words.show(&step.title), words.t(described.title));
+        assert_eq!(locale.format_arg(&step.title), locale.t(described.title));
         let time = step.us.map(i18n::format::seconds);
         assert_eq!(time.as_deref(), Some(described.at));
-        let quote = step.quote.as_ref().expect("a line");
-        assert!(words.show(&quote.label).starts_with(described.function));
+        let quote = step.quote.as_ref().expect("step should have a quote");
+        assert!(
+            locale
+                .format_arg(&quote.label)
+                .starts_with(described.function)
+        );
         let line = quote.lines.iter().find(|line| line.is_marked);
         let line = line.map(|line| (line.number, line.text.trim()));
         assert_eq!(line, Some((described.line, described.code)));
     }
 }
 
-fn english() -> Locale {
+fn english_locale() -> Locale {
     let checker = include_str!("../../../../www/locales/checker.en.ftl");
-    Locale::read(Lang::En, &[EN, checker].join("\n"))
+    Locale::parse(Lang::En, &[EN, checker].join("\n"))
 }
 
 const EN: &str = include_str!("../../../../www/locales/own-raft.en.ftl");
 const ZH: &str = include_str!("../../../../www/locales/own-raft.zh-CN.ftl");
 
 /// The locale keys in a file, each with the names of its values.
-fn keys(text: &str) -> BTreeSet<(&str, BTreeSet<&str>)> {
+fn locale_keys(text: &str) -> BTreeSet<(&str, BTreeSet<&str>)> {
     let mut keys = Vec::new();
     for line in text.lines().filter(|line| !line.starts_with('#')) {
-        if line.starts_with(|sign: char| sign.is_ascii_lowercase()) {
+        if line.starts_with(|ch: char| ch.is_ascii_lowercase()) {
             let key = line.split(" =").next().unwrap_or_default();
             keys.push((key, BTreeSet::new()));
         }
@@ -517,40 +547,40 @@ fn keys(text: &str) -> BTreeSet<(&str, BTreeSet<&str>)> {
     keys.into_iter().collect()
 }
 
-fn read(folder: &Path, text: &mut String) {
-    for entry in fs::read_dir(folder).expect("the sources are there") {
-        let path = entry.expect("a readable folder").path();
+fn read_sources(dir: &Path, text: &mut String) {
+    for entry in fs::read_dir(dir).expect("failed to read directory") {
+        let path = entry.expect("failed to read directory entry").path();
         if path.is_dir() {
-            read(&path, text);
+            read_sources(&path, text);
         } else if path != Path::new(env!("CARGO_MANIFEST_DIR")).join("src/tests.rs") {
-            text.push_str(&fs::read_to_string(&path).expect("a readable source"));
+            text.push_str(&fs::read_to_string(&path).expect("failed to read file"));
         }
     }
 }
 
 #[test]
 fn locales_have_no_missing_or_unused_keys() {
-    assert_eq!(keys(EN), keys(ZH));
+    assert_eq!(locale_keys(EN), locale_keys(ZH));
     for text in [EN, ZH] {
         assert!(
             !text.contains('!') && !text.contains('！'),
-            "no sentence shouts"
+            "UI text should not contain exclamation marks"
         );
     }
     let mut sources = String::new();
-    for folder in ["src", "../lab-protocol/src", "../../web/app/src/view/lab"] {
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(folder);
-        read(&folder, &mut sources);
+    for dir in ["src", "../lab-protocol/src", "../../web/app/src/view/lab"] {
+        let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join(dir);
+        read_sources(&dir, &mut sources);
     }
     sources += include_str!("../../../web/app-logic/src/update/lab.rs");
-    let mut known: BTreeSet<&str> = keys(EN).into_iter().map(|(key, _)| key).collect();
+    let mut known: BTreeSet<&str> = locale_keys(EN).into_iter().map(|(key, _)| key).collect();
     let is_quoted = |key: &str| sources.contains(&format!("\"{key}\""));
     let named = |key: &&str| is_quoted(key) || is_quoted(key.trim_end_matches("-more"));
     let unused: Vec<_> = known.iter().filter(|key| !named(key)).collect();
     assert_eq!(unused, Vec::<&&str>::new());
     // The layout of the route uses the texts of the page.
-    let page = keys(include_str!("../../../../www/locales/en.ftl"));
-    let more = keys(include_str!("../../../../www/locales/more.en.ftl"));
+    let page = locale_keys(include_str!("../../../../www/locales/en.ftl"));
+    let more = locale_keys(include_str!("../../../../www/locales/more.en.ftl"));
     known.extend(page.into_iter().chain(more).map(|(key, _)| key));
     let sources = sources.replace(char::is_whitespace, "");
     let calls = ["t(\"", "tr(\""].into_iter();
@@ -558,7 +588,7 @@ fn locales_have_no_missing_or_unused_keys() {
     for start in calls.chain(["Message::new(\"".to_owned()]) {
         for rest in sources.split(&start).skip(1) {
             let key = rest.split('"').next().unwrap_or_default();
-            assert!(known.contains(key), "there is no text for {key}");
+            assert!(known.contains(key), "missing locale key {key}");
         }
     }
 }

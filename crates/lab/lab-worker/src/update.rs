@@ -4,8 +4,7 @@ use std::rc::Rc;
 
 use i18n::format::clip;
 use lab::{
-    Cause, DiskHistory, Program, Refusal, RunResult, SavedRun, Schedule, StoreHistory,
-    UnreadableRun,
+    Cause, DiskHistory, Program, ReadRunError, Refusal, RunResult, SavedRun, Schedule, StoreHistory,
 };
 use lab_protocol::{Command, FromLab, Topic, Watch};
 use log_check::{
@@ -20,13 +19,15 @@ use trace::Timed;
 use types::{id::StoreId, time::VirtualTime};
 
 use crate::lesson::{self, Lesson};
-use crate::state::{Build, Failure, File, PreviousBuild, SavedProgram, Search, Shown, State, id};
+use crate::state::{
+    Build, Failure, File, PreviousBuild, SavedProgram, Search, ShownRun, State, schedule_id,
+};
 use crate::steps;
 
 /// Number of runs added when the user asks for more.
 pub(crate) const MORE_RUNS: u32 = 1_000;
 /// Maximum length of an output line in characters. Longer lines are truncated.
-const LINE_MAX: usize = 300;
+const MAX_LINE_CHARS: usize = 300;
 /// Placeholder schedule for a run without a test.
 const NO_SCHEDULE: Schedule = Schedule { test: 0, number: 1 };
 
@@ -48,9 +49,9 @@ pub enum Event {
     /// The run that is shown has ended.
     Ran(Box<RunResult>),
     /// The user chose a saved run.
-    Read(Result<Box<SavedRun>, UnreadableRun>),
+    Read(Result<Box<SavedRun>, ReadRunError>),
     /// The lesson's run has loaded.
-    Lesson(Result<Box<SavedRun>, UnreadableRun>),
+    Lesson(Result<Box<SavedRun>, ReadRunError>),
     /// The user opened the run in their log. `None` if it cannot be decoded.
     Log(Option<Rc<LoggedRun>>),
     /// The user entered or left the route.
@@ -82,7 +83,7 @@ pub enum Task {
     Fetch(&'static str),
 }
 
-impl Shown {
+impl ShownRun {
     pub(crate) fn select(&mut self, server: Option<u32>) {
         if std::mem::replace(&mut self.server, server) != server {
             self.first_row = 0;
@@ -91,7 +92,7 @@ impl Shown {
 
     /// Discards everything read from the trace, because a user action has rewritten it.
     pub(crate) fn take_over(&mut self) {
-        self.is_by_hand = true;
+        self.is_taken_over = true;
         (self.why, self.evidence) = (None, Vec::new());
         (self.fields, self.actions) = (FieldHistory::default(), TestActions::default());
         (self.stores, self.disks) = (StoreHistory::default(), DiskHistory::default());
@@ -99,22 +100,22 @@ impl Shown {
     }
 
     /// Adds the unread lines of `trace` to the histories.
-    pub(crate) fn read(&mut self, trace: &[u8]) {
-        let begin = self.bytes_read.replace(trace.len()).unwrap_or(0);
-        let lines = trace.get(begin..).unwrap_or_default();
+    pub(crate) fn index_trace(&mut self, trace: &[u8]) {
+        let start = self.bytes_read.replace(trace.len()).unwrap_or(0);
+        let lines = trace.get(start..).unwrap_or_default();
         // New lines may begin between two lines of the trace.
         let mut us = self.output.last().map_or(0, |(us, _)| *us);
         for line in trace::lines(lines).filter(|line| !line.is_empty()) {
-            let Some(timed) = Timed::read(line) else {
-                let text = clip(&String::from_utf8_lossy(line), LINE_MAX);
+            let Some(timed) = Timed::parse(line) else {
+                let text = clip(&String::from_utf8_lossy(line), MAX_LINE_CHARS);
                 self.output.push((us, text));
                 continue;
             };
             us = us.max(timed.us);
-            self.actions.take(&timed);
-            self.fields.take(&timed);
-            self.stores.take(&timed);
-            self.disks.take(&timed);
+            self.actions.record(&timed);
+            self.fields.record(&timed);
+            self.stores.apply(&timed);
+            self.disks.apply(&timed);
         }
     }
 }
@@ -133,9 +134,9 @@ impl State {
 
     fn handle(&mut self, event: Event) -> Option<Effect> {
         match event {
-            Event::Command(command) => return self.command(command),
+            Event::Command(command) => return self.handle_command(command),
             Event::Chosen(file) => (self.opening, self.failure) = (Some(file), None),
-            Event::Opened(program) => self.opened(program),
+            Event::Opened(program) => self.on_program_opened(program),
             Event::Refused(refusal) => {
                 let name = self.opening.take().map(|file| file.name);
                 self.failure = Some(Failure::Refused(name.unwrap_or_default(), refusal));
@@ -151,17 +152,18 @@ impl State {
             Event::Ran(result) => {
                 // The user may have opened another run since this one was requested.
                 let shown = self.shown.as_ref().filter(|shown| !shown.is_staged)?;
-                return (shown.schedule == result.schedule).then(|| self.ran(result))?;
+                return (shown.schedule == result.schedule)
+                    .then(|| self.on_run_finished(result))?;
             }
-            Event::Read(run) => return self.read(run),
+            Event::Read(run) => return self.open_saved_run(run),
             Event::Lesson(run) => {
-                let effect = self.read(run);
+                let effect = self.open_saved_run(run);
                 let shown = self.shown.as_mut().filter(|_| effect.is_some())?;
                 shown.lesson = Some(Lesson::default());
                 return effect;
             }
             Event::Log(Some(log)) => return Some(self.show_log(log)),
-            Event::Log(None) => return self.read(Err(UnreadableRun::Damaged)),
+            Event::Log(None) => return self.open_saved_run(Err(ReadRunError::Corrupt)),
             Event::Visible(is_visible) => {
                 self.is_hidden = !is_visible;
                 let resumes = is_visible && std::mem::take(&mut self.resumes);
@@ -200,7 +202,7 @@ impl State {
     }
 
     /// Shows a saved run. Any active search continues.
-    fn read(&mut self, run: Result<Box<SavedRun>, UnreadableRun>) -> Option<Effect> {
+    fn open_saved_run(&mut self, run: Result<Box<SavedRun>, ReadRunError>) -> Option<Effect> {
         let name = self
             .opening
             .take()
@@ -212,14 +214,14 @@ impl State {
                     files: run.files,
                     ..Program::default()
                 });
-                self.shown = Some(Shown {
+                self.shown = Some(ShownRun {
                     saved: Some(SavedProgram {
                         test: run.test,
                         program,
                     }),
-                    ..Shown::new(run.result.schedule)
+                    ..ShownRun::new(run.result.schedule)
                 });
-                self.ran(Box::new(run.result))
+                self.on_run_finished(Box::new(run.result))
             }
             Err(unreadable) => {
                 self.failure = Some(Failure::BadRun(name, unreadable));
@@ -249,16 +251,16 @@ impl State {
             ..Watch::default()
         };
         (self.servers, self.opening, self.failure) = (None, None, None);
-        self.shown = Some(Shown {
+        self.shown = Some(ShownRun {
             is_staged: true,
             log: Some(log),
-            ..Shown::new(NO_SCHEDULE)
+            ..ShownRun::new(NO_SCHEDULE)
         });
         Effect::Watch(watch, lines)
     }
 
     /// Answers a question about the selected server, or closes the answer.
-    pub(crate) fn ask(&mut self, topic: Option<Topic>, trace: &[u8]) {
+    pub(crate) fn explain(&mut self, topic: Option<Topic>, trace: &[u8]) {
         let Some(shown) = self.staged() else { return };
         shown.questions += 1;
         let subject = topic.zip(shown.server).zip(shown.stage_us);
@@ -282,7 +284,7 @@ impl State {
         let (shown, test) = (self.shown.as_ref()?, self.test_name()?.to_owned());
         let mut result = shown.result.as_deref()?.clone();
         result.lines = trace.to_vec();
-        if shown.is_by_hand {
+        if shown.is_taken_over {
             // The verdict applied to the original test run.
             (result.cause, result.reason, result.has_passed) = (None, None, false);
         }
@@ -298,7 +300,7 @@ impl State {
         })
     }
 
-    fn ran(&mut self, mut result: Box<RunResult>) -> Option<Effect> {
+    fn on_run_finished(&mut self, mut result: Box<RunResult>) -> Option<Effect> {
         let shown = self.shown.as_mut()?;
         shown.is_staged = true;
         shown.cause = result.cause.clone().or(shown.cause.take());
@@ -312,27 +314,27 @@ impl State {
         let end = VirtualTime::new(result.virtual_ms * 1_000);
         let steps = shown.cause.as_ref().map(|cause| {
             let steps = steps::steps(cause);
-            (steps::first(&steps, cause), steps)
+            (steps::initial_step(&steps, cause), steps)
         });
         shown.result = Some(result);
         let (first, steps) = steps.unwrap_or_default();
-        let first = first.and_then(|nth| steps::moments(&steps[nth..=nth]).pop());
+        let first = first.and_then(|nth| steps::timeline_moments(&steps[nth..=nth]).pop());
         let is_own = shown.saved.is_none();
         let build = self.build.as_ref().filter(|_| is_own);
-        let has_hand = build.is_some_and(|build| build.program.hand);
+        let is_interactive = build.is_some_and(|build| build.program.is_interactive);
         self.servers = None;
         let watch = Watch {
-            moments: steps::moments(&steps),
+            moments: steps::timeline_moments(&steps),
             at: first.map_or(end, |first| first.at),
             server: first.and_then(|first| first.server),
             entry: entry.unwrap_or(0),
-            schedule: has_hand.then_some(id(schedule)),
+            schedule: is_interactive.then_some(schedule_id(schedule)),
             ..Watch::default()
         };
         Some(Effect::Watch(watch, lines))
     }
 
-    fn opened(&mut self, program: Rc<Program>) {
+    fn on_program_opened(&mut self, program: Rc<Program>) {
         let Some(file) = self.opening.take() else {
             return;
         };
@@ -352,7 +354,7 @@ impl State {
         };
     }
 
-    fn command(&mut self, command: Command) -> Option<Effect> {
+    fn handle_command(&mut self, command: Command) -> Option<Effect> {
         match command {
             Command::Stop => return Some(Effect::Task(Task::Stop)),
             Command::Resume => return Some(Effect::Task(Task::Resume(0))),
@@ -360,7 +362,7 @@ impl State {
             Command::Show((test, number)) => return Some(self.show(Schedule { test, number })),
             Command::Next => return self.next_failure().map(|next| self.show(next)),
             Command::Example => return Some(self.fetch("own-raft.example.run")),
-            Command::Lesson => return Some(self.fetch(lesson::FILE)),
+            Command::Lesson => return Some(self.fetch(lesson::RUN_FILE)),
             Command::Guess(line) => self.shown.as_mut()?.lesson.as_mut()?.guesses.push(line),
             Command::Back => {
                 self.servers = None;
@@ -368,9 +370,9 @@ impl State {
             }
             Command::StartServers => {
                 self.shown = None;
-                self.servers = Some(Shown {
+                self.servers = Some(ShownRun {
                     is_staged: true,
-                    ..Shown::new(NO_SCHEDULE)
+                    ..ShownRun::new(NO_SCHEDULE)
                 });
                 let watch = Watch {
                     is_live: true,
@@ -382,19 +384,19 @@ impl State {
                 self.unfolded.insert(fold);
             }
             Command::Scroll(first) => self.staged()?.first_row = first,
-            // These need the trace, so the controller calls `ask` and `save` instead.
+            // These need the trace, so the controller calls `explain` and `save` instead.
             Command::Why(_) | Command::Save { .. } => {}
         }
         None
     }
 
     fn show(&mut self, schedule: Schedule) -> Effect {
-        let bug = self.bug_of(schedule);
+        let bug = self.find_bug(schedule);
         // The search keeps what it found in the first run.
         let first = bug.filter(|bug| bug.first == schedule);
-        self.shown = Some(Shown {
+        self.shown = Some(ShownRun {
             cause: first.map(|bug| bug.cause.clone()),
-            ..Shown::new(schedule)
+            ..ShownRun::new(schedule)
         });
         Effect::Task(Task::Rerun(schedule))
     }

@@ -5,7 +5,7 @@ use trace::{
 };
 use types::sorted::{SortedMap, SortedSet};
 
-use crate::{message::safe, run::MessageRecord};
+use crate::{message::clamp_safe, run::MessageRecord};
 
 /// The most recently traced state of a server.
 #[derive(Debug, Clone, Default)]
@@ -13,7 +13,7 @@ pub(crate) struct Server {
     /// Number of times the server has started.
     pub(crate) starts: u64,
     pub(crate) is_up: bool,
-    /// The last known state. Its indexes are clamped by [`safe`].
+    /// The last known state. Its indexes are clamped by [`clamp_safe`].
     pub(crate) state: ServerState,
     /// The store that it voted for.
     pub(crate) voted_for: Option<u32>,
@@ -41,7 +41,7 @@ impl Server {
     }
 
     /// The first index in its log. Earlier entries are covered by its snapshot.
-    pub(crate) fn first(&self) -> u64 {
+    pub(crate) fn first_index(&self) -> u64 {
         let first = self.state.log.terms.first().map(|(index, _)| *index);
         first.unwrap_or(self.state.log.last + 1).max(1)
     }
@@ -53,7 +53,7 @@ impl Server {
         self.votes.clear();
     }
 
-    fn take(&mut self, line: &StateLine<'_>, encoding: VoteEncoding) {
+    fn apply_state(&mut self, line: &StateLine<'_>, encoding: VoteEncoding) {
         let known = &self.state;
         let vote = line.vote.and_then(|vote| encoding.server(vote));
         let vote = vote.map(store_of);
@@ -66,11 +66,11 @@ impl Server {
             self.campaign = None;
         }
         self.voted_for = vote;
-        self.state.update(clamped(line.state.clone()));
+        self.state.update(clamp_indexes(line.state.clone()));
     }
 
     fn apply(&mut self, index: Option<u64>) {
-        self.state.applied = self.state.applied.max(index.map(safe));
+        self.state.applied = self.state.applied.max(index.map(clamp_safe));
     }
 
     fn campaign(&mut self, term: u64) {
@@ -81,13 +81,13 @@ impl Server {
     }
 }
 
-/// Applies [`safe`] to every index.
-fn clamped(mut state: ServerState) -> ServerState {
+/// Applies [`clamp_safe`] to every index.
+fn clamp_indexes(mut state: ServerState) -> ServerState {
     let starts = state.log.terms.iter_mut().map(|(index, _)| index);
     let indexes = [&mut state.commit, &mut state.applied, &mut state.last];
     let indexes = indexes.into_iter().flatten().chain([&mut state.log.last]);
     for index in indexes.chain(starts) {
-        *index = safe(*index);
+        *index = clamp_safe(*index);
     }
     state
 }
@@ -117,7 +117,7 @@ pub(crate) struct World {
     /// Blocked links as `(from, to)`.
     pub(crate) blocked: SortedSet<(u32, u32)>,
     /// In-flight messages, as indexes into the run's message list.
-    pub(crate) flying: SortedSet<usize>,
+    pub(crate) in_flight: SortedSet<usize>,
 }
 
 impl World {
@@ -145,22 +145,22 @@ impl World {
         &mut servers[store]
     }
 
-    /// Whether [`World::take`] or [`World::progress`] may need this line. Most lines only advance a
-    /// message.
+    /// Whether [`World::apply_event`] or [`World::apply_rpc_step`] may need this line. Most lines
+    /// only advance a message.
     pub(crate) fn affects_state(line: &Line<'_>) -> bool {
         match line {
-            Line::Request(request) => Kind::of(request.call) == Kind::Vote,
-            Line::Progress { step, .. } => matches!(step, Step::Answered | Step::Back(_)),
+            Line::Request(request) => Kind::from_method(request.call) == Kind::Vote,
+            Line::Progress { step, .. } => matches!(step, Step::Responded | Step::Returned(_)),
             _ => true,
         }
     }
 
     /// Applies a trace line.
-    pub(crate) fn take(&mut self, group: u32, line: &Line<'_>, encoding: VoteEncoding) {
+    pub(crate) fn apply_event(&mut self, group: u32, line: &Line<'_>, encoding: VoteEncoding) {
         match line {
             Line::State(state) => {
                 let server = self.server(group, state.server);
-                server.take(state, encoding);
+                server.apply_state(state, encoding);
                 // A peer's log starts with a dummy entry for the end of its snapshot.
                 server
                     .state
@@ -194,18 +194,18 @@ impl World {
                 message: Applied::Command { index, .. },
                 ..
             } => self.server(group, *server).apply(Some(*index)),
-            Line::Request(request) if Kind::of(request.call) == Kind::Vote => {
+            Line::Request(request) if Kind::from_method(request.call) == Kind::Vote => {
                 if let Some(term) = request.fields.term() {
                     self.server(group, request.from).campaign(term);
                 }
             }
-            Line::Store(StoreLine { server, saved, .. }) => self.saves(group, *server, saved),
+            Line::Store(StoreLine { server, saved, .. }) => self.apply_saved(group, *server, saved),
             _ => {}
         }
     }
 
     /// Applies region state that a TinyKV store persisted.
-    fn saves(&mut self, group: u32, id: u32, saved: &Saved<'_>) {
+    fn apply_saved(&mut self, group: u32, id: u32, saved: &Saved<'_>) {
         match *saved {
             Saved::Region {
                 is_removed: true, ..
@@ -219,8 +219,8 @@ impl World {
                 let region = self.groups.entry(group).or_default();
                 if (version, conf) >= (region.epoch.1, region.epoch.0) {
                     if region.epoch.1 > 0 && region.keys.1 != to {
-                        let given = (to.to_owned(), std::mem::take(&mut region.keys.1));
-                        self.split = Some((given, (conf, version)));
+                        let split_off = (to.to_owned(), std::mem::take(&mut region.keys.1));
+                        self.split = Some((split_off, (conf, version)));
                     }
                     region.epoch = (conf, version);
                     region.keys = (from.to_owned(), to.to_owned());
@@ -230,22 +230,22 @@ impl World {
         }
     }
 
-    /// Applies a step of an RPC. `way` is the message that arrives or is sent in this step.
-    pub(crate) fn progress(&mut self, group: u32, way: &MessageRecord, step: &Step<'_>) {
-        let (kind, term) = way.asks;
+    /// Applies a step of an RPC. `record` is the message that arrives or is sent in this step.
+    pub(crate) fn apply_rpc_step(&mut self, group: u32, record: &MessageRecord, step: &Step<'_>) {
+        let (kind, term) = record.request_info;
         match step {
             // A server that accepts entries from a leader is its follower.
-            Step::Answered if kind != Kind::Vote && way.is_answer => {
-                let server = self.server(group, way.from);
+            Step::Responded if kind != Kind::Vote && record.is_response => {
+                let server = self.server(group, record.from);
                 if let Some(term) = term.filter(|term| *term == server.state.term)
                     && !server.state.is_leader()
                 {
-                    server.follows = Some((store_of(way.to), term));
+                    server.follows = Some((store_of(record.to), term));
                 }
             }
-            Step::Back(reply) if kind == Kind::Vote => {
-                let server = self.server(group, way.to);
-                let from = store_of(way.from);
+            Step::Returned(reply) if kind == Kind::Vote => {
+                let server = self.server(group, record.to);
+                let from = store_of(record.from);
                 if let Some(granted) = reply.is_success(kind)
                     && term == server.campaign
                     && !server.votes.iter().any(|(one, _)| *one == from)

@@ -4,7 +4,7 @@ use lab_worker::Player;
 use protocol::{FromConductor, Goal, OtherRun, ReplayJob, ReplayResult, ToConductor};
 use types::{
     action::Action,
-    frame::{Frame, Happening, Life, MessageDetail},
+    frame::{Frame, MessageDetail, ProcessStatus, TimelineItem},
     id::{RegionId, StoreId},
     raft::{MessageKind, Role},
     time::VirtualTime,
@@ -14,10 +14,10 @@ use types::{
 /// with 10 ms latency. S2 crashes.
 const RUN: &str = include_str!("election.jsonl");
 
-fn ask(player: &mut Player, message: ToConductor) -> ReplayResult {
-    match player.answer(message) {
-        Some(FromConductor::Replay { result, .. }) => result.expect("an answer"),
-        other => panic!("no answer: {other:?}"),
+fn request(player: &mut Player, message: ToConductor) -> ReplayResult {
+    match player.handle_message(message) {
+        Some(FromConductor::Replay { result, .. }) => result.expect("request should succeed"),
+        other => panic!("expected a replay result, got {other:?}"),
     }
 }
 
@@ -29,14 +29,14 @@ fn open(player: &mut Player, at: u64, server: Option<u64>) -> ReplayResult {
         entry: 0,
         schedule: None,
     };
-    ask(player, ToConductor::Watch { ask: 1, run })
+    request(player, ToConductor::Watch { id: 1, run })
 }
 
-fn go(player: &mut Player, to: Goal) -> Frame {
+fn seek(player: &mut Player, to: Goal) -> Frame {
     let region = RegionId::new(1);
     let job = ReplayJob::Go { to, region };
-    let result = ask(player, ToConductor::Replay { ask: 2, job });
-    *result.frame.expect("a frame")
+    let result = request(player, ToConductor::Replay { id: 2, job });
+    *result.frame.expect("expected a frame")
 }
 
 fn roles(frame: &Frame) -> Vec<(Role, u64)> {
@@ -48,15 +48,15 @@ fn roles(frame: &Frame) -> Vec<(Role, u64)> {
 fn frame_shows_roles_votes_logs_and_links() {
     let mut player = Player::default();
     let opened = open(&mut player, 300_004, Some(0));
-    let frame = opened.frame.expect("the moment of the run");
+    let frame = opened.frame.expect("expected a frame");
     let (leader, follower) = (Role::Leader, Role::Follower);
     assert_eq!(roles(&frame), [(leader, 1), (follower, 1), (follower, 0)]);
     assert_eq!(frame.stores[1].vote, Some(StoreId::new(0)));
     assert_eq!(frame.regions[0].leader, Some(StoreId::new(0)));
-    let late = go(&mut player, Goal::Time(VirtualTime::new(800_000)));
+    let late = seek(&mut player, Goal::Time(VirtualTime::new(800_000)));
     assert_eq!(roles(&late), [(leader, 1), (leader, 2), (follower, 2)]);
     assert_eq!(late.regions[0].leader, Some(StoreId::new(1)));
-    assert_eq!(late.stores[2].life, Life::Crashed);
+    assert_eq!(late.stores[2].life, ProcessStatus::Crashed);
     assert_eq!(late.blocked.len(), 4);
     let terms = late.stores[1].entries.iter().map(|entry| entry.term.get());
     assert_eq!(terms.collect::<Vec<_>>(), [1, 1, 2]);
@@ -80,13 +80,13 @@ fn crash_removes_pending_calls() {
         entry: 0,
         schedule: None,
     };
-    ask(&mut player, ToConductor::Watch { ask: 1, run });
-    let mut flying = |us| {
-        go(&mut player, Goal::Time(VirtualTime::new(us)))
+    request(&mut player, ToConductor::Watch { id: 1, run });
+    let mut in_flight = |us| {
+        seek(&mut player, Goal::Time(VirtualTime::new(us)))
             .messages
             .len()
     };
-    assert_eq!((flying(25), flying(30)), (3, 1));
+    assert_eq!((in_flight(25), in_flight(30)), (3, 1));
 }
 
 #[test]
@@ -96,19 +96,19 @@ fn instant_message_is_shown_without_advancing_time() {
     let to = Goal::Toward(VirtualTime::new(350_000));
     let kinds: Vec<_> = (0..3)
         .map(|_| {
-            let frame = go(&mut player, to);
+            let frame = seek(&mut player, to);
             let message = frame.messages.first();
             let kind = message.map(|message| (message.kind, message.detail));
             (frame.now.get(), frame.stores[0].role, kind)
         })
         .collect();
     let request = (MessageKind::RequestVote, MessageDetail::Plain);
-    let answer = (MessageKind::RequestVoteResponse, MessageDetail::Vote(true));
+    let response = (MessageKind::RequestVoteResponse, MessageDetail::Vote(true));
     assert_eq!(
         kinds,
         [
             (300_001, Role::Candidate, Some(request)),
-            (300_002, Role::Candidate, Some(answer)),
+            (300_002, Role::Candidate, Some(response)),
             (350_000, Role::Leader, None),
         ]
     );
@@ -118,10 +118,10 @@ fn instant_message_is_shown_without_advancing_time() {
 fn messages_follow_trace_times_and_cut_links() {
     let mut player = Player::default();
     open(&mut player, 605_000, None);
-    let frame = go(&mut player, Goal::Time(VirtualTime::new(605_000)));
+    let frame = seek(&mut player, Goal::Time(VirtualTime::new(605_000)));
     let times = |message: &types::frame::MessageFrame| (message.sent.get(), message.due.get());
-    let flying: Vec<_> = frame.messages.iter().map(times).collect();
-    assert_eq!(flying, [(600_001, 610_000)]);
+    let in_flight: Vec<_> = frame.messages.iter().map(times).collect();
+    assert_eq!(in_flight, [(600_001, 610_000)]);
     let lost: Vec<_> = frame.lost.iter().map(|lost| lost.at.get()).collect();
     assert_eq!(lost, [500_000]);
 }
@@ -130,13 +130,13 @@ fn messages_follow_trace_times_and_cut_links() {
 fn stepping_visits_same_moments_in_both_directions() {
     let mut player = Player::default();
     open(&mut player, 300_000, Some(0));
-    let mut seen = vec![go(&mut player, Goal::Time(VirtualTime::new(300_000)))];
+    let mut frames = vec![seek(&mut player, Goal::Time(VirtualTime::new(300_000)))];
     for _ in 0..12 {
-        seen.push(go(&mut player, Goal::Forward));
+        frames.push(seek(&mut player, Goal::Forward));
     }
-    assert!(seen.windows(2).all(|pair| pair[0].event < pair[1].event));
-    for earlier in seen.iter().rev().skip(1) {
-        let back = go(&mut player, Goal::Back);
+    assert!(frames.windows(2).all(|pair| pair[0].event < pair[1].event));
+    for earlier in frames.iter().rev().skip(1) {
+        let back = seek(&mut player, Goal::Back);
         assert_eq!((back.event, &back.stores), (earlier.event, &earlier.stores));
     }
 }
@@ -146,7 +146,7 @@ fn timeline_includes_role_changes_and_test_actions() {
     let mut player = Player::default();
     let opened = open(&mut player, 620_001, Some(1));
     let mut leaders: Vec<_> = opened
-        .film
+        .frames
         .iter()
         .map(|frame| frame.regions[0].leader)
         .collect();
@@ -156,13 +156,13 @@ fn timeline_includes_role_changes_and_test_actions() {
     let acts: Vec<&Action> = opened
         .happenings
         .iter()
-        .filter_map(|one| match one {
-            Happening::Act { action, .. } => Some(action),
-            Happening::Fact(_) => None,
+        .filter_map(|item| match item {
+            TimelineItem::Act { action, .. } => Some(action),
+            TimelineItem::Fact(_) => None,
         })
         .collect();
     let [Action::Block { ways }, Action::Crash { store }] = *acts else {
-        panic!("the test did something else: {acts:?}")
+        panic!("unexpected actions: {acts:?}")
     };
     assert_eq!((ways.len(), store.get()), (4, 2));
 }
@@ -171,7 +171,7 @@ fn timeline_includes_role_changes_and_test_actions() {
 fn rejects_non_trace_and_tolerates_extreme_numbers() {
     let mut player = Player::default();
     let watch = |lines: &str| ToConductor::Watch {
-        ask: 1,
+        id: 1,
         run: OtherRun::Trace {
             lines: lines.as_bytes().to_vec(),
             at: VirtualTime::new(5),
@@ -180,13 +180,13 @@ fn rejects_non_trace_and_tolerates_extreme_numbers() {
             schedule: None,
         },
     };
-    let answer = player.answer(watch("nothing\n{\"us\":1,\"kill\":0,\"life\":1}\n"));
+    let response = player.handle_message(watch("nothing\n{\"us\":1,\"kill\":0,\"life\":1}\n"));
     assert!(matches!(
-        answer,
+        response,
         Some(FromConductor::Replay { result: Err(_), .. })
     ));
     let max = u64::MAX;
-    let odd = format!(
+    let extreme = format!(
         "{{\"us\":{max},\"start\":4000000000,\"life\":1,\"of\":4000000000}}\n\
          {{\"us\":3,\"id\":0,\"life\":1,\"term\":{max},\"vote\":{max},\"leads\":true,\
          \"commit\":{max},\"applied\":{max},\"last\":{max},\"log\":[[{max},{max}]]}}\n\
@@ -194,7 +194,7 @@ fn rejects_non_trace_and_tolerates_extreme_numbers() {
          \"args\":{{\"Term\":{max},\"PrevLogIndex\":{},\"Entries\":[[{max},1]]}}}}\n",
         i64::MAX
     );
-    let result = ask(&mut player, watch(&odd));
+    let result = request(&mut player, watch(&extreme));
     assert!(result.frame.is_some_and(|frame| frame.stores.len() == 16));
 }
 
@@ -212,12 +212,15 @@ fn tinykv_regions_have_own_peers_and_leaders() {
         entry: 0,
         schedule: None,
     };
-    let opened = ask(&mut player, ToConductor::Watch { ask: 1, run });
-    let frame = opened.frame.expect("the moment of the run");
+    let opened = request(&mut player, ToConductor::Watch { id: 1, run });
+    let frame = opened.frame.expect("expected a frame");
     // The event at this time belongs to the second region.
     assert_eq!(frame.region.id, RegionId::new(2));
     assert_eq!(frame.region.start.as_ref(), b"k");
-    let leaders = frame.regions.iter().map(|one| one.leader.map(StoreId::get));
+    let leaders = frame
+        .regions
+        .iter()
+        .map(|item| item.leader.map(StoreId::get));
     assert_eq!(leaders.collect::<Vec<_>>(), [Some(3), Some(1)]);
     let peers = |frame: &Frame| -> Vec<(u64, bool)> {
         let stores = frame.stores.iter();
@@ -230,8 +233,8 @@ fn tinykv_regions_have_own_peers_and_leaders() {
         to: Goal::Time(VirtualTime::new(9)),
         region: RegionId::new(1),
     };
-    let first = ask(&mut player, ToConductor::Replay { ask: 2, job });
-    let first = first.frame.expect("a frame");
+    let first = request(&mut player, ToConductor::Replay { id: 2, job });
+    let first = first.frame.expect("expected a frame");
     assert_eq!(peers(&first), [(1, true), (2, true), (3, true)]);
     assert_eq!(roles(&first)[2], (Role::Leader, 6));
 }
@@ -247,20 +250,20 @@ fn open_stores(player: &mut Player) -> ReplayResult {
         entry: 0,
         schedule: None,
     };
-    ask(player, ToConductor::Watch { ask: 1, run })
+    request(player, ToConductor::Watch { id: 1, run })
 }
 
 #[test]
 fn unanswered_snapshot_is_delivered_not_lost() {
     let mut player = Player::default();
-    let frame = open_stores(&mut player).frame.expect("a frame");
+    let frame = open_stores(&mut player).frame.expect("expected a frame");
     let kinds = |all: &[types::frame::MessageFrame]| -> Vec<_> {
         all.iter().map(|message| message.kind).collect()
     };
     // The trace does not record what happened to the heartbeat.
     assert_eq!(kinds(&frame.messages), [MessageKind::Snapshot]);
     assert_eq!(frame.stores[0].truncated.index.get(), 5);
-    let later = go(&mut player, Goal::Time(VirtualTime::new(9_500)));
+    let later = seek(&mut player, Goal::Time(VirtualTime::new(9_500)));
     assert_eq!(kinds(&later.arrived), [MessageKind::Snapshot]);
     assert!(later.messages.is_empty() && later.lost.is_empty());
 }
@@ -269,18 +272,18 @@ fn unanswered_snapshot_is_delivered_not_lost() {
 fn store_status_is_independent_of_peers() {
     let mut player = Player::default();
     let happenings = open_stores(&mut player).happenings;
-    let name = |happening: &Happening| match happening {
-        Happening::Act { action, .. } => <&str>::from(action),
-        Happening::Fact(_) => "fact",
+    let name = |happening: &TimelineItem| match happening {
+        TimelineItem::Act { action, .. } => <&str>::from(action),
+        TimelineItem::Fact(_) => "fact",
     };
     let names: Vec<_> = happenings.iter().map(name).collect();
     assert_eq!(names, ["operator", "crash", "crash"]);
     let mut second = |us| {
-        let frame = go(&mut player, Goal::Time(VirtualTime::new(us)));
+        let frame = seek(&mut player, Goal::Time(VirtualTime::new(us)));
         (frame.stores[1].life.clone(), frame.stores[1].peer)
     };
-    assert_eq!(second(12_500), (Life::Up, None));
-    assert_eq!(second(13_000), (Life::Crashed, None));
+    assert_eq!(second(12_500), (ProcessStatus::Up, None));
+    assert_eq!(second(13_000), (ProcessStatus::Crashed, None));
 }
 
 #[test]
@@ -299,8 +302,8 @@ fn frame_has_focused_entry_and_one_loss_per_link() {
         entry: 50,
         schedule: None,
     };
-    let opened = ask(&mut Player::default(), ToConductor::Watch { ask: 1, run });
-    let frame = opened.frame.expect("a frame");
+    let opened = request(&mut Player::default(), ToConductor::Watch { id: 1, run });
+    let frame = opened.frame.expect("expected a frame");
     let term = |index: u64| {
         let mut entries = frame.stores[0].entries.iter();
         let entry = entries.find(|entry| entry.index.get() == index);
@@ -330,14 +333,14 @@ fn frame_reflects_held_and_delayed_messages() {
         schedule: None,
     };
     let mut player = Player::default();
-    ask(&mut player, ToConductor::Watch { ask: 1, run });
-    let seen = [2_500, 4_000, 6_000].map(|us| {
-        let frame = go(&mut player, Goal::Time(VirtualTime::new(us)));
+    request(&mut player, ToConductor::Watch { id: 1, run });
+    let frames = [2_500, 4_000, 6_000].map(|us| {
+        let frame = seek(&mut player, Goal::Time(VirtualTime::new(us)));
         let message = &frame.messages[0];
         (message.held.map(|held| held.since.get()), message.due.get())
     });
     assert_eq!(
-        seen,
+        frames,
         [(None, 59_000), (Some(3_000), 59_000), (None, 59_000)]
     );
 }
@@ -347,7 +350,7 @@ fn jump_skips_arrivals_but_short_step_shows_them() {
     let mut player = Player::default();
     let mut arrived = |from, to| {
         open(&mut player, from, None);
-        go(&mut player, Goal::Time(VirtualTime::new(to)))
+        seek(&mut player, Goal::Time(VirtualTime::new(to)))
             .arrived
             .len()
     };

@@ -1,7 +1,7 @@
 //! Causes of failed runs and their user-facing descriptions.
 
 use i18n::{Arg, Message};
-use log_check::trace::{BrokenRule, Code, Moment, Standstill};
+use log_check::trace::{Code, Moment, Stall, TraceViolation};
 use serde::{Deserialize, Serialize};
 
 use crate::go_output::{Crash, HOLDS_LOCK, Waiting};
@@ -10,23 +10,27 @@ use crate::go_output::{Crash, HOLDS_LOCK, Waiting};
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Cause {
     /// A Raft invariant was violated. The test itself may have passed.
-    Rule(Box<BrokenRule>),
+    Rule(Box<TraceViolation>),
     /// A server sends this RPC in a tight loop. The run is aborted early.
     Flood(String),
     /// The program crashed, or the test timed out.
     Crash(Crash),
     /// Stack overflow, with the recursive function if it is known.
-    StackFull(Option<Code>),
+    #[serde(rename = "StackFull")]
+    StackOverflow(Option<Code>),
     /// The program exceeded its memory limit.
-    MemoryFull,
+    #[serde(rename = "MemoryFull")]
+    MemoryLimit,
     /// A goroutine never yields, so the run produced no result.
-    Hangs,
+    #[serde(rename = "Hangs")]
+    Hang,
     /// No invariant was violated, but the servers stopped making progress.
-    Standstill(Box<Standstill>),
+    Standstill(Box<Stall>),
     /// The test failed for an unknown reason.
     Failed,
     /// The program's output overflowed the buffer.
-    OutputFull,
+    #[serde(rename = "OutputFull")]
+    OutputLimit,
 }
 
 impl Cause {
@@ -36,20 +40,20 @@ impl Cause {
         let key = match self {
             Self::Rule(broken) => return broken.kind(),
             Self::Standstill(standstill) => return standstill.kind(),
-            Self::Crash(crash) if crash.wants_network() => "failure-network",
+            Self::Crash(crash) if crash.is_network_error() => "failure-network",
             Self::Crash(Crash::Panic { code: None, .. }) => "failure-panic",
             Self::Crash(Crash::Panic { .. }) => "failure-server-panic",
-            Self::Crash(Crash::NoMemory(_)) | Self::MemoryFull => "failure-out-of-memory",
-            Self::Crash(Crash::NoEnd(waiting)) if waiting.iter().any(Waiting::wants_lock) => {
+            Self::Crash(Crash::OutOfMemory(_)) | Self::MemoryLimit => "failure-out-of-memory",
+            Self::Crash(Crash::Timeout(waiting)) if waiting.iter().any(Waiting::waits_for_lock) => {
                 "failure-deadlock"
             }
-            Self::Crash(Crash::NoEnd(_)) => "failure-timeout",
-            Self::Crash(Crash::EpochRefused) => "failure-conf-ver",
+            Self::Crash(Crash::Timeout(_)) => "failure-timeout",
+            Self::Crash(Crash::EpochRejected) => "failure-conf-ver",
             Self::Flood(_) => "failure-flood",
-            Self::StackFull(_) => "failure-recursion",
-            Self::Hangs => "failure-infinite-loop",
+            Self::StackOverflow(_) => "failure-recursion",
+            Self::Hang => "failure-infinite-loop",
             Self::Failed => "failure-test",
-            Self::OutputFull => "failure-output",
+            Self::OutputLimit => "failure-output",
         };
         Message::new(key)
     }
@@ -71,33 +75,35 @@ impl Cause {
         match self {
             Self::Rule(broken) => broken.advice(),
             Self::Standstill(standstill) => standstill.detail(),
-            Self::Crash(crash) if crash.wants_network() => Message::new("failure-network-detail"),
+            Self::Crash(crash) if crash.is_network_error() => {
+                Message::new("failure-network-detail")
+            }
             Self::Crash(Crash::Panic { message, .. }) => verbatim(message),
-            Self::Crash(Crash::NoEnd(waiting)) if waiting.is_empty() => {
+            Self::Crash(Crash::Timeout(waiting)) if waiting.is_empty() => {
                 Message::new("failure-timeout-detail")
             }
-            Self::Crash(Crash::NoEnd(waiting)) => {
-                let goroutine = |one: &Waiting| {
-                    let place = format!("{}:{}", one.code.file, one.code.line);
+            Self::Crash(Crash::Timeout(waiting)) => {
+                let goroutine = |blocked: &Waiting| {
+                    let place = format!("{}:{}", blocked.code.file, blocked.code.line);
                     Message::new("goroutine-at")
                         .with("place", place)
-                        .with("goroutine", one.title())
+                        .with("goroutine", blocked.title())
                 };
                 let all = Arg::join("text-clauses", waiting.iter().take(3).map(goroutine));
                 Message::new("failure-goroutines").with("goroutines", all)
             }
-            Self::Crash(Crash::NoMemory(_)) | Self::MemoryFull => {
+            Self::Crash(Crash::OutOfMemory(_)) | Self::MemoryLimit => {
                 Message::new("failure-out-of-memory-detail")
             }
-            Self::StackFull(_) => Message::new("failure-recursion-detail"),
-            Self::Hangs => Message::new("failure-infinite-loop-detail"),
-            Self::Crash(Crash::EpochRefused) => Message::new("failure-conf-ver-detail"),
+            Self::StackOverflow(_) => Message::new("failure-recursion-detail"),
+            Self::Hang => Message::new("failure-infinite-loop-detail"),
+            Self::Crash(Crash::EpochRejected) => Message::new("failure-conf-ver-detail"),
             // TinyKV's requests are named `MsgAppend` and so on, and its stores never sleep.
             Self::Flood(call) if call.starts_with("Msg") => {
                 Message::new("failure-flood-tinykv").with("call", call.as_str())
             }
             Self::Flood(call) => Message::new("failure-flood-detail").with("call", call.as_str()),
-            Self::OutputFull => Message::new("failure-output-detail"),
+            Self::OutputLimit => Message::new("failure-output-detail"),
             Self::Failed => verbatim(""),
         }
     }
@@ -108,9 +114,9 @@ impl Cause {
         match self {
             Self::Rule(broken) => broken.line(),
             Self::Standstill(standstill) => standstill.line(),
-            Self::Crash(Crash::Panic { code, .. } | Crash::NoMemory(code))
-            | Self::StackFull(code) => code.as_ref(),
-            Self::Crash(Crash::NoEnd(waiting)) => waiting.first().map(|one| &one.code),
+            Self::Crash(Crash::Panic { code, .. } | Crash::OutOfMemory(code))
+            | Self::StackOverflow(code) => code.as_ref(),
+            Self::Crash(Crash::Timeout(waiting)) => waiting.first().map(|blocked| &blocked.code),
             _ => None,
         }
     }
@@ -139,12 +145,12 @@ impl Cause {
             Self::Rule(_) => 0,
             Self::Flood(_) => 1,
             Self::Crash(_) => 2,
-            Self::StackFull(_) => 3,
-            Self::MemoryFull => 4,
-            Self::Hangs => 5,
+            Self::StackOverflow(_) => 3,
+            Self::MemoryLimit => 4,
+            Self::Hang => 5,
             Self::Standstill(_) => 6,
             Self::Failed => 7,
-            Self::OutputFull => 8,
+            Self::OutputLimit => 8,
         }
     }
 
@@ -164,7 +170,7 @@ impl Waiting {
     #[must_use]
     pub fn title(&self) -> Message {
         let key = match self.state.as_str() {
-            _ if self.wants_lock() => "goroutine-lock",
+            _ if self.waits_for_lock() => "goroutine-lock",
             HOLDS_LOCK => "goroutine-holds-lock",
             "chan send" => "goroutine-send",
             "chan receive" => "goroutine-receive",
@@ -193,8 +199,8 @@ mod tests {
             function: "applier".to_owned(),
             callers: Vec::new(),
         };
-        let waits = |state: &str| {
-            Cause::Crash(Crash::NoEnd(vec![Waiting {
+        let blocked_on = |state: &str| {
+            Cause::Crash(Crash::Timeout(vec![Waiting {
                 state: state.to_owned(),
                 code: code.clone(),
                 count: 1,
@@ -202,18 +208,18 @@ mod tests {
             }]))
         };
         vec![
-            waits("sync.Mutex.Lock"),
-            waits("sleep"),
+            blocked_on("sync.Mutex.Lock"),
+            blocked_on("sleep"),
             Cause::Crash(Crash::Panic {
                 message: "index out of range".to_owned(),
                 code: Some(code.clone()),
             }),
-            Cause::Crash(Crash::NoMemory(Some(code.clone()))),
+            Cause::Crash(Crash::OutOfMemory(Some(code.clone()))),
             Cause::Flood("Raft.AppendEntries".to_owned()),
-            Cause::StackFull(Some(code.clone())),
-            Cause::Crash(Crash::EpochRefused),
-            Cause::Hangs,
-            Cause::OutputFull,
+            Cause::StackOverflow(Some(code.clone())),
+            Cause::Crash(Crash::EpochRejected),
+            Cause::Hang,
+            Cause::OutputLimit,
             Cause::Failed,
         ]
     }
@@ -223,7 +229,7 @@ mod tests {
         for lang in [Lang::En, Lang::Zh] {
             let mut kinds: Vec<String> = causes()
                 .iter()
-                .map(|cause| locale(lang).say(&cause.kind()))
+                .map(|cause| locale(lang).translate(&cause.kind()))
                 .collect();
             kinds.sort();
             kinds.dedup();
@@ -231,31 +237,32 @@ mod tests {
         }
         for cause in causes() {
             let (en, zh) = (
-                locale(Lang::En).say(&cause.detail()),
-                locale(Lang::Zh).say(&cause.detail()),
+                locale(Lang::En).translate(&cause.detail()),
+                locale(Lang::Zh).translate(&cause.detail()),
             );
             assert_eq!(en.is_empty(), cause == Cause::Failed);
-            let is_of_go = matches!(cause, Cause::Crash(Crash::Panic { .. }) | Cause::Failed);
-            assert!(is_of_go || en != zh, "{en}");
+            let is_untranslated =
+                matches!(cause, Cause::Crash(Crash::Panic { .. }) | Cause::Failed);
+            assert!(is_untranslated || en != zh, "{en}");
         }
-        let waits = locale(Lang::En).say(&causes()[0].detail());
-        assert_eq!(waits, "raft.go:7 applier is waiting for a lock.");
+        let blocked_on = locale(Lang::En).translate(&causes()[0].detail());
+        assert_eq!(blocked_on, "raft.go:7 applier is waiting for a lock.");
     }
 
     #[test]
     fn timeout_without_goroutine_dump_rules_out_no_line() {
-        let detail = locale(Lang::En).say(&Cause::Crash(Crash::NoEnd(Vec::new())).detail());
+        let detail = locale(Lang::En).translate(&Cause::Crash(Crash::Timeout(Vec::new())).detail());
         assert!(detail.contains("unknown"), "{detail}");
     }
 
     #[test]
     fn tinykv_flood_is_not_attributed_to_sleep() {
-        let sleeps = |call: &str| {
+        let mentions_sleep = |call: &str| {
             locale(Lang::En)
-                .say(&Cause::Flood(call.to_owned()).detail())
+                .translate(&Cause::Flood(call.to_owned()).detail())
                 .contains("Sleep")
         };
-        assert!(sleeps("AppendEntries") && !sleeps("MsgAppend"));
+        assert!(mentions_sleep("AppendEntries") && !mentions_sleep("MsgAppend"));
     }
 
     #[test]
@@ -266,12 +273,12 @@ mod tests {
         });
         assert!(
             locale(Lang::En)
-                .say(&cause.title())
+                .translate(&cause.title())
                 .contains("real network")
         );
         assert!(
             locale(Lang::En)
-                .say(&cause.detail())
+                .translate(&cause.detail())
                 .contains("not indicate a bug in your Raft")
         );
     }

@@ -6,19 +6,19 @@ use trace::{Line, Request, Timed};
 
 /// Flood threshold in requests per virtual second. Servers that send each command immediately stay
 /// below 5,000, and five servers with a 10 ms heartbeat send 400.
-const PER_SECOND_MAX: u32 = 20_000;
+const MAX_REQUESTS_PER_SECOND: u32 = 20_000;
 
 /// Counts the requests in each virtual second.
 #[derive(Debug, Default)]
-pub(crate) struct FloodGauge {
+pub(crate) struct FloodDetector {
     second: u64,
     requests: u32,
     call: Option<String>,
 }
 
-impl FloodGauge {
+impl FloodDetector {
     /// Applies the next event of a run.
-    pub(crate) fn take(&mut self, timed: &Timed<'_>) {
+    pub(crate) fn apply(&mut self, timed: &Timed<'_>) {
         let (Line::Request(Request { call, .. }) | Line::Undeliverable { call }) = timed.line
         else {
             return;
@@ -27,7 +27,7 @@ impl FloodGauge {
             (self.second, self.requests) = (timed.us / 1_000_000, 0);
         }
         self.requests += 1;
-        if self.requests > PER_SECOND_MAX {
+        if self.requests > MAX_REQUESTS_PER_SECOND {
             self.call.get_or_insert_with(|| call.to_owned());
         }
     }
@@ -42,31 +42,39 @@ impl FloodGauge {
 mod tests {
     use super::*;
 
-    fn send(line: &[u8], each_us: u64) -> Option<String> {
-        let mut gauge = FloodGauge::default();
+    fn detect_flood(line: &[u8], interval_us: u64) -> Option<String> {
+        let mut detector = FloodDetector::default();
         let lines = [line, br#"{"us":0,"rpc":7,"is":"there"}"#];
-        let mut events = lines.map(|line| Timed::read(line).expect("an event"));
-        for at in (0..3_000_000).step_by(each_us.try_into().expect("small")) {
+        let mut events =
+            lines.map(|line| Timed::parse(line).expect("line should be a valid event"));
+        for at in (0..3_000_000).step_by(
+            interval_us
+                .try_into()
+                .expect("interval should fit in usize"),
+        ) {
             for timed in &mut events {
                 timed.us = at;
-                gauge.take(timed);
+                detector.apply(timed);
             }
         }
-        gauge.call().map(str::to_owned)
+        detector.call().map(str::to_owned)
     }
 
     #[test]
     fn flood_is_detected_only_above_threshold() {
         let line = br#"{"us":0,"rpc":7,"from":0,"to":2,"call":"AppendEntries","args":{}}"#;
-        assert_eq!(send(line, 25).as_deref(), Some("AppendEntries"));
-        assert_eq!(send(line, 200), None);
+        assert_eq!(detect_flood(line, 25).as_deref(), Some("AppendEntries"));
+        assert_eq!(detect_flood(line, 200), None);
     }
 
     #[test]
     fn region_messages_count_toward_flood() {
         let line = br#"{"us":0,"group":12,"rpc":7,"from":3,"to":2,"call":"MsgAppend","args":{}}"#;
-        assert_eq!(send(line, 25).as_deref(), Some("MsgAppend"));
-        let to_nobody = br#"{"us":0,"group":12,"rpc":7,"from":3,"to":-1,"call":"MsgAppend"}"#;
-        assert_eq!(send(to_nobody, 25).as_deref(), Some("MsgAppend"));
+        assert_eq!(detect_flood(line, 25).as_deref(), Some("MsgAppend"));
+        let undeliverable = br#"{"us":0,"group":12,"rpc":7,"from":3,"to":-1,"call":"MsgAppend"}"#;
+        assert_eq!(
+            detect_flood(undeliverable, 25).as_deref(),
+            Some("MsgAppend")
+        );
     }
 }

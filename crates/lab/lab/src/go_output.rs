@@ -7,9 +7,9 @@ use crate::Program;
 use crate::holders::Holders;
 
 /// Maximum message length, in characters.
-const MESSAGE_MAX: usize = 300;
+const MAX_MESSAGE_CHARS: usize = 300;
 /// Maximum number of blocked goroutine locations to keep.
-const WAITING_MAX: usize = 8;
+const MAX_BLOCKED_LOCATIONS: usize = 8;
 /// Synthetic [`Waiting`] state for the line that acquired a lock. Go has no such state.
 pub(crate) const HOLDS_LOCK: &str = "keeps a lock";
 
@@ -24,17 +24,20 @@ pub enum Crash {
         code: Option<Code>,
     },
     /// The test timed out. Lists the goroutines blocked in the student's code, most relevant first.
-    NoEnd(Vec<Waiting>),
+    #[serde(rename = "NoEnd")]
+    Timeout(Vec<Waiting>),
     /// Out of memory, with the allocating line of the student's code if known.
-    NoMemory(Option<Code>),
+    #[serde(rename = "NoMemory")]
+    OutOfMemory(Option<Code>),
     /// The TinyKV scheduler received a new epoch with the old peers before any store persisted it.
-    EpochRefused,
+    #[serde(rename = "EpochRefused")]
+    EpochRejected,
 }
 
 impl Crash {
     /// Whether this is a panic caused by an error from Go's `net` package. The sandbox has no
     /// sockets.
-    pub(crate) fn wants_network(&self) -> bool {
+    pub(crate) fn is_network_error(&self) -> bool {
         let Self::Panic { message, .. } = self else {
             return false;
         };
@@ -59,8 +62,8 @@ pub struct Waiting {
 impl Waiting {
     /// Whether the goroutines are waiting for a lock.
     #[must_use]
-    pub fn wants_lock(&self) -> bool {
-        is_lock(&self.state)
+    pub fn waits_for_lock(&self) -> bool {
+        is_lock_state(&self.state)
     }
 
     fn is_same(&self, other: &Self) -> bool {
@@ -70,11 +73,11 @@ impl Waiting {
     /// Sort key. A goroutine blocked on a send while others wait for a lock probably holds that
     /// lock. Many requests queue on the lock too, so rare locations are more informative. Without
     /// lock contention, the goroutines that block the test come first.
-    fn order(&self, has_lock: bool) -> (u8, bool, u32) {
+    fn sort_key(&self, has_lock: bool) -> (u8, bool, u32) {
         let rank = match self.state.as_str() {
             _ if !has_lock => 0,
             "chan send" => 0,
-            _ if self.wants_lock() => 1,
+            _ if self.waits_for_lock() => 1,
             _ => 2,
         };
         let count = if has_lock {
@@ -87,7 +90,7 @@ impl Waiting {
 }
 
 /// Whether a goroutine in this state waits for a lock.
-fn is_lock(state: &str) -> bool {
+fn is_lock_state(state: &str) -> bool {
     state.contains("Lock") || state.starts_with("semacquire")
 }
 
@@ -100,20 +103,20 @@ const TEST_FILE: &str = "_test.go:";
 /// through it.
 const DISPATCH: &str = "(*Service).dispatch";
 /// Prefix of the last frame in a goroutine's stack, which belongs to the parent goroutine.
-const CREATOR: &str = "created by ";
+const CREATED_BY: &str = "created by ";
 /// Marks a frame in TinyKV's test harness, whose clients run in separate goroutines.
 const TINYKV_TESTER: &str = "/test_raftstore.";
 /// Marks a frame in the rest of TinyKV.
 const TINYKV_STORE: &str = "/kv/";
 /// Harness panics containing this string report a wrong response, which delays cannot explain.
-const WRONG_ANSWER: &str = "resp.";
+const WRONG_RESPONSE: &str = "resp.";
 /// These harness functions always have a response, so a nil pointer means that a field is missing.
 /// Other functions may read a response that did not arrive in time.
-const ANSWER_READERS: [&str; 2] = ["CF(", "Scan("];
+const RESPONSE_READERS: [&str; 2] = ["CF(", "Scan("];
 /// Go's out-of-memory messages.
-const NO_MEMORY: [&str; 2] = ["out of memory", "cannot allocate memory"];
+const OOM_MESSAGES: [&str; 2] = ["out of memory", "cannot allocate memory"];
 /// Error from TinyKV's mock scheduler when `ConfVer` increased by one but the peers are unchanged.
-const SAME_PEERS: &str = "unmatched version";
+const UNMATCHED_VERSION: &str = "unmatched version";
 /// Go appends this to a panic that the test runner recovered.
 const RECOVERED: &str = " [recovered";
 
@@ -135,7 +138,7 @@ pub(crate) struct GoOutput {
     /// The function named on the previous line.
     function: String,
     /// Whether this goroutine has waited for a minute or more.
-    is_long: bool,
+    is_long_wait: bool,
     /// ID of the current goroutine.
     id: u64,
     pub(crate) holders: Holders,
@@ -143,25 +146,27 @@ pub(crate) struct GoOutput {
     goroutines: u32,
     /// Whether the test itself panicked, outside the student's code. `None` until a stack frame
     /// determines it.
-    gives_up: Option<bool>,
+    harness_aborted: Option<bool>,
 }
 
 impl GoOutput {
     pub(crate) fn read(&mut self, program: &Program, line: &str) {
         if self.crash.is_some() {
-            self.goroutine(program, line);
+            self.read_dump_line(program, line);
             return;
         }
         let text = line.trim();
         let message = ["panic: ", "fatal error: "];
-        if let Some(message) = message.iter().find_map(|begin| text.strip_prefix(begin)) {
+        if let Some(message) = message.iter().find_map(|prefix| text.strip_prefix(prefix)) {
             let message = message.split(RECOVERED).next().unwrap_or_default();
             self.crash = Some(match message {
-                _ if message.starts_with("test timed out") => Crash::NoEnd(Vec::new()),
-                _ if NO_MEMORY.iter().any(|words| message.contains(words)) => Crash::NoMemory(None),
-                SAME_PEERS => Crash::EpochRefused,
+                _ if message.starts_with("test timed out") => Crash::Timeout(Vec::new()),
+                _ if OOM_MESSAGES.iter().any(|oom| message.contains(oom)) => {
+                    Crash::OutOfMemory(None)
+                }
+                UNMATCHED_VERSION => Crash::EpochRejected,
                 _ => Crash::Panic {
-                    message: short(message),
+                    message: truncate_message(message),
                     code: None,
                 },
             });
@@ -173,7 +178,7 @@ impl GoOutput {
         } else if text.contains("--- FAIL: Test") {
             self.has_failed = true;
         } else if !self.has_failed && is_test_log_line(text) {
-            self.reason = Some(short(text));
+            self.reason = Some(truncate_message(text));
         } else if let Some(error) = text.strip_prefix("Error:")
             && let Some(place) = self
                 .last
@@ -183,15 +188,15 @@ impl GoOutput {
             // TinyKV's testify assertions do not abort the test. Later failures follow from the
             // first one.
             let reason = format!("{}: {}", place.trim(), error.trim());
-            self.reason.get_or_insert(short(&reason));
+            self.reason.get_or_insert(truncate_message(&reason));
         }
         if !text.is_empty() && !matches!(text, "PASS" | "FAIL") && !text.starts_with("=== ") {
-            self.last = Some(short(text));
+            self.last = Some(truncate_message(text));
         }
     }
 
     /// Parses a line of the goroutine dump that follows a panic.
-    fn goroutine(&mut self, program: &Program, line: &str) {
+    fn read_dump_line(&mut self, program: &Program, line: &str) {
         if let Some(rest) = line.strip_prefix("goroutine ") {
             let state = rest
                 .split_once('[')
@@ -200,37 +205,37 @@ impl GoOutput {
             let (state, time) = state.map_or(("", ""), |(state, _)| {
                 state.split_once(", ").unwrap_or((state, ""))
             });
-            self.is_long = time.contains("minutes");
-            let is_usual = is_lock(state) && !self.is_long;
-            self.state = (!is_usual).then(|| state.to_owned());
+            self.is_long_wait = time.contains("minutes");
+            let is_short_lock_wait = is_lock_state(state) && !self.is_long_wait;
+            self.state = (!is_short_lock_wait).then(|| state.to_owned());
             self.place = None;
             let id = rest.split(' ').next().and_then(|id| id.parse().ok());
             self.id = id.unwrap_or(0);
             self.goroutines += 1;
             return;
         }
-        let is_asked = self.is_long && line.contains(DISPATCH);
-        if let (Some(Crash::NoEnd(all)), Some(place)) = (&mut self.crash, self.place) {
+        let is_pending_request = self.is_long_wait && line.contains(DISPATCH);
+        if let (Some(Crash::Timeout(all)), Some(place)) = (&mut self.crash, self.place) {
             all[place].is_test |=
-                line.starts_with(TEST_RUNNER) || line.contains(TEST_FILE) || is_asked;
+                line.starts_with(TEST_RUNNER) || line.contains(TEST_FILE) || is_pending_request;
         }
         if !line.starts_with('\t') {
-            self.read_tester(line);
-            self.function = function(line).to_owned();
-            if !line.starts_with(CREATOR) {
+            self.detect_harness_abort(line);
+            self.function = parse_function_name(line).to_owned();
+            if !line.starts_with(CREATED_BY) {
                 let holders = self.holders.get(self.id);
-                holders.for_each(|holder| holder.is_in(&self.function));
+                holders.for_each(|holder| holder.record_frame(&self.function));
             }
-            let is_of_tester = matches!(self.crash, Some(Crash::Panic { code: None, .. }));
-            if line.starts_with(TEST_RUNNER) && is_of_tester && self.goroutines == 1 {
-                self.gives_up.get_or_insert(true);
+            let is_harness_panic = matches!(self.crash, Some(Crash::Panic { code: None, .. }));
+            if line.starts_with(TEST_RUNNER) && is_harness_panic && self.goroutines == 1 {
+                self.harness_aborted.get_or_insert(true);
             }
             return;
         }
         let Some(state) = self.state.clone() else {
             return;
         };
-        let Some(code) = self.code(program, line) else {
+        let Some(code) = self.parse_frame(program, line) else {
             return;
         };
         if is_lock_helper(&self.function) {
@@ -240,12 +245,12 @@ impl GoOutput {
         self.state = None;
         match &mut self.crash {
             // After a fatal error, Go dumps all goroutines. Only the first one caused it.
-            Some(Crash::Panic { code: found, .. } | Crash::NoMemory(found))
+            Some(Crash::Panic { code: found, .. } | Crash::OutOfMemory(found))
                 if self.goroutines <= 1 =>
             {
                 *found = Some(code);
             }
-            Some(Crash::NoEnd(all)) => {
+            Some(Crash::Timeout(all)) => {
                 let waiting = Waiting {
                     state,
                     code,
@@ -253,11 +258,11 @@ impl GoOutput {
                     is_test: false,
                 };
                 let holders = self.holders.get(self.id);
-                holders.for_each(|holder| holder.waits_in(&waiting));
-                self.place = all.iter().position(|one| one.is_same(&waiting));
+                holders.for_each(|holder| holder.record_blocked(&waiting));
+                self.place = all.iter().position(|entry| entry.is_same(&waiting));
                 if let Some(place) = self.place {
                     all[place].count += 1;
-                } else if all.len() < WAITING_MAX {
+                } else if all.len() < MAX_BLOCKED_LOCATIONS {
                     self.place = Some(all.len());
                     all.push(waiting);
                 }
@@ -267,32 +272,32 @@ impl GoOutput {
     }
 
     /// Detects whether the panic came from TinyKV's test harness, which aborts tests that way.
-    fn read_tester(&mut self, line: &str) {
+    fn detect_harness_abort(&mut self, line: &str) {
         let Some(Crash::Panic { message, code }) = &self.crash else {
             return;
         };
-        if self.goroutines != 1 || self.gives_up.is_some() {
+        if self.goroutines != 1 || self.harness_aborted.is_some() {
             return;
         }
         if line.contains(TINYKV_TESTER) {
-            let reads = ANSWER_READERS.iter().any(|name| line.contains(name));
+            let reads = RESPONSE_READERS.iter().any(|name| line.contains(name));
             let is_wrong =
-                message.contains(WRONG_ANSWER) || reads && message.contains("runtime error");
-            self.gives_up = Some(code.is_none() && !is_wrong);
+                message.contains(WRONG_RESPONSE) || reads && message.contains("runtime error");
+            self.harness_aborted = Some(code.is_none() && !is_wrong);
         } else if line.contains(TINYKV_STORE) {
-            self.gives_up = Some(false);
+            self.harness_aborted = Some(false);
         }
     }
 
     /// Parses a frame such as `/home/a/raft/raft.go:271 +0x1f`, if it is in the student's code.
-    fn code(&self, program: &Program, line: &str) -> Option<Code> {
+    fn parse_frame(&self, program: &Program, line: &str) -> Option<Code> {
         let place = line.trim().split(' ').next()?;
         let (path, number) = place.rsplit_once(':')?;
         let file = path.rsplit(['/', '\\']).next()?;
         let line = number.parse().ok()?;
         // The kit has a `client.go`, too.
-        let is_of_kit = path.starts_with("raftkit@") || path.starts_with("raftkit/");
-        (program.has_function(file, &self.function) && !is_of_kit).then(|| Code {
+        let is_kit_frame = path.starts_with("raftkit@") || path.starts_with("raftkit/");
+        (program.has_function(file, &self.function) && !is_kit_frame).then(|| Code {
             file: file.to_owned(),
             line,
             function: self.function.clone(),
@@ -313,12 +318,12 @@ impl GoOutput {
     /// The failure message from the test or from Go. The last line of output is used only if the
     /// program exited on its own, for example after `log.Fatalf`.
     pub(crate) fn reason(&self, has_exited: bool) -> Option<String> {
-        let of_crash = match &self.crash {
+        let crash_reason = match &self.crash {
             Some(Crash::Panic { message, .. }) => Some(format!("panic: {message}")),
-            Some(Crash::EpochRefused) => Some(format!("panic: {SAME_PEERS}")),
+            Some(Crash::EpochRejected) => Some(format!("panic: {UNMATCHED_VERSION}")),
             _ => None,
         };
-        of_crash
+        crash_reason
             .or_else(|| self.reason.clone())
             .or_else(|| self.last.clone().filter(|_| has_exited))
     }
@@ -326,21 +331,23 @@ impl GoOutput {
     /// Whether the harness aborted the test by panicking, as TinyKV's does after a `request
     /// timeout`.
     pub(crate) const fn is_aborted(&self) -> bool {
-        matches!(self.gives_up, Some(true))
+        matches!(self.harness_aborted, Some(true))
     }
 
     /// How the program crashed, if it did. `end_us` is the end of the run in virtual microseconds.
     pub(crate) fn into_crash(mut self, end_us: u64) -> Option<Crash> {
-        if let Some(Crash::NoEnd(all)) = &mut self.crash {
-            let has_lock = all.iter().any(Waiting::wants_lock);
+        if let Some(Crash::Timeout(all)) = &mut self.crash {
+            let has_lock = all.iter().any(Waiting::waits_for_lock);
             // Every server has goroutines that wait for timers or work. Ignore them.
-            let has_test = all.iter().any(|one| one.is_test);
-            all.retain(|one| has_lock || one.is_test || !has_test && one.state == "chan send");
-            all.sort_by_key(|one| one.order(has_lock));
+            let has_test = all.iter().any(|entry| entry.is_test);
+            all.retain(|entry| {
+                has_lock || entry.is_test || !has_test && entry.state == "chan send"
+            });
+            all.sort_by_key(|entry| entry.sort_key(has_lock));
             if has_lock {
-                for one in self.holders.places(end_us).chain(std::mem::take(all)) {
-                    if !all.iter().any(|known| known.is_same(&one)) {
-                        all.push(one);
+                for entry in self.holders.locations(end_us).chain(std::mem::take(all)) {
+                    if !all.iter().any(|known| known.is_same(&entry)) {
+                        all.push(entry);
                     }
                 }
             }
@@ -378,8 +385,8 @@ fn is_test_log_line(text: &str) -> bool {
 }
 
 /// The name in a line such as `6.5840/raft1.(*Raft).Snapshot(0xc000, 0x9)`.
-fn function(line: &str) -> &str {
-    let line = line.strip_prefix(CREATOR).unwrap_or(line);
+fn parse_function_name(line: &str) -> &str {
+    let line = line.strip_prefix(CREATED_BY).unwrap_or(line);
     let line = line.split(" in goroutine").next().unwrap_or(line);
     let name = line
         .rfind('(')
@@ -396,8 +403,8 @@ fn function(line: &str) -> &str {
     name.strip_prefix("raftkit").unwrap_or(name)
 }
 
-fn short(text: &str) -> String {
-    text.chars().take(MESSAGE_MAX).collect()
+fn truncate_message(text: &str) -> String {
+    text.chars().take(MAX_MESSAGE_CHARS).collect()
 }
 
 #[cfg(test)]
@@ -430,7 +437,7 @@ mod tests {
              FAIL",
         );
         assert!(!output.has_passed());
-        let reason = output.reason(true).expect("a reason");
+        let reason = output.reason(true).expect("failure should have a reason");
         assert_eq!(reason, "config.go:609: one(4037) failed to reach agreement");
         assert!(read("--- PASS: TestBackup3B (9.1s)\nPASS").has_passed());
         assert!(read("finished...--- PASS: TestBackup3B (9.1s)\nPASS").has_passed());
@@ -447,19 +454,19 @@ mod tests {
 
     #[test]
     fn stdlib_file_is_not_mistaken_for_student_file() {
-        let marked = |function: &str| {
+        let reported_line = |function: &str| {
             let output = read(&format!(
                 "panic: oh\n\ngoroutine 9 [running]:\n{function}(0xc0)\n\tlog/log.go:310 +0x5\n\
                  raft.(*Raft).Step(0xc0)\n\traft/raft.go:9 +0x5\n"
             ));
             let Some(Crash::Panic { code, .. }) = output.into_crash(0) else {
-                panic!("no panic was found")
+                panic!("expected a panic")
             };
-            code.expect("a line").line
+            code.expect("panic should have a source line").line
         };
-        assert_eq!(marked("log.(*Logger).Panic"), 9);
+        assert_eq!(reported_line("log.(*Logger).Panic"), 9);
         for own in ["last", "last.func1", "last.deferwrap1", "last[...]"] {
-            assert_eq!(marked(&format!("raft.(*Log).{own}")), 310, "{own}");
+            assert_eq!(reported_line(&format!("raft.(*Log).{own}")), 310, "{own}");
         }
     }
 
@@ -495,16 +502,16 @@ mod tests {
              6.5840/labrpc.(*Server).dispatch(0xc0)\n\t/home/ann/labrpc/labrpc.go:300 +0x1f",
         );
         let Some(Crash::Panic { message, code }) = output.into_crash(0) else {
-            panic!("no panic was found")
+            panic!("expected a panic")
         };
         assert!(message.ends_with("[4] with length 4"));
-        let code = code.expect("a line");
+        let code = code.expect("panic should have a source line");
         assert_eq!((code.line, code.function.as_str()), (271, "Start"));
     }
 
     #[test]
     fn timeout_lists_blocked_goroutines() {
-        let one = |state: &str, line: u32| {
+        let blocked = |state: &str, line: u32| {
             format!(
                 "goroutine 7 [{state}, 4 minutes]:\nsync.(*Mutex).Lock(0xc0)\n\
                  \t/go/sync/mutex.go:9 +0x1\nraft.(*Raft).lock(0xc0)\n\
@@ -513,50 +520,54 @@ mod tests {
             )
         };
         let text = "panic: test timed out after 5m0s\n\n".to_owned()
-            + &one("sync.Mutex.Lock", 230)
-            + &one("sync.Mutex.Lock", 230)
-            + &one("sync.Mutex.Lock", 148)
-            + &one("chan send", 402);
-        let Some(Crash::NoEnd(waiting)) = read(&text).into_crash(0) else {
-            panic!("the test has an end")
+            + &blocked("sync.Mutex.Lock", 230)
+            + &blocked("sync.Mutex.Lock", 230)
+            + &blocked("sync.Mutex.Lock", 148)
+            + &blocked("chan send", 402);
+        let Some(Crash::Timeout(waiting)) = read(&text).into_crash(0) else {
+            panic!("expected a timeout")
         };
-        let places: Vec<_> = waiting
+        let locations: Vec<_> = waiting
             .iter()
-            .map(|one| (one.code.line, one.count))
+            .map(|entry| (entry.code.line, entry.count))
             .collect();
-        assert_eq!(places, [(402, 1), (148, 1), (230, 2)]);
-        assert!(waiting[1].wants_lock());
-        let short = text.replace(", 4 minutes", "");
-        let Some(Crash::NoEnd(waiting)) = read(&short).into_crash(0) else {
-            panic!("the test has an end")
+        assert_eq!(locations, [(402, 1), (148, 1), (230, 2)]);
+        assert!(waiting[1].waits_for_lock());
+        let short_wait = text.replace(", 4 minutes", "");
+        let Some(Crash::Timeout(waiting)) = read(&short_wait).into_crash(0) else {
+            panic!("expected a timeout")
         };
-        assert_eq!(waiting.len(), 1, "a short wait for a lock is usual");
+        assert_eq!(waiting.len(), 1, "short lock waits should be ignored");
     }
 
     #[test]
     fn goroutine_blocking_test_takes_priority() {
-        let sleeps = |line: u32, caller: &str| {
+        let sleeping_goroutine = |line: u32, caller: &str| {
             format!(
                 "goroutine 7 [sleep]:\nraft.(*Raft).wait(0xc0)\n\t/home/raft/raft.go:{line} +0x1\n\
                  {caller}(0x1)\n\t/go/src/runtime/asm.s:9 +0x1\n\n"
             )
         };
-        let timers = sleeps(12, "runtime.goexit") + &sleeps(12, "runtime.goexit");
+        let timers =
+            sleeping_goroutine(12, "runtime.goexit") + &sleeping_goroutine(12, "runtime.goexit");
         let lines = |last: &str| {
             let output = read(&format!(
                 "panic: test timed out after 2m10s\n\n{timers}{last}"
             ));
-            let Some(Crash::NoEnd(waiting)) = output.into_crash(0) else {
-                panic!("the test has an end")
+            let Some(Crash::Timeout(waiting)) = output.into_crash(0) else {
+                panic!("expected a timeout")
             };
-            waiting.iter().map(|one| one.code.line).collect::<Vec<_>>()
+            waiting
+                .iter()
+                .map(|entry| entry.code.line)
+                .collect::<Vec<_>>()
         };
-        assert_eq!(lines(&sleeps(40, "testing.tRunner")), [40]);
-        let client = sleeps(41, "raft.churn").replace("asm.s", "test_test.go");
+        assert_eq!(lines(&sleeping_goroutine(40, "testing.tRunner")), [40]);
+        let client = sleeping_goroutine(41, "raft.churn").replace("asm.s", "test_test.go");
         assert_eq!(lines(&client), [41]);
-        let handler = sleeps(42, "labrpc.(*Service).dispatch");
+        let handler = sleeping_goroutine(42, "labrpc.(*Service).dispatch");
         assert_eq!(lines(&handler.replace("sleep", "select, 2 minutes")), [42]);
-        assert!(lines(&handler).is_empty(), "nobody keeps the test waiting");
+        assert!(lines(&handler).is_empty(), "no goroutine blocks the test");
     }
 
     #[test]
@@ -567,8 +578,8 @@ mod tests {
              runtime.throw({0x2e, 0xd})\n\t/go/src/runtime/panic.go:1229 +0x3\n\
              raft.(*Raft).copyLog(0xc0)\n\t/home/raft/raft.go:52 +0x1",
         );
-        let Some(Crash::NoMemory(Some(code))) = output.into_crash(0) else {
-            panic!("no line was found")
+        let Some(Crash::OutOfMemory(Some(code))) = output.into_crash(0) else {
+            panic!("expected out of memory with a source line")
         };
         assert_eq!(code.line, 52);
     }
@@ -580,6 +591,6 @@ mod tests {
              runtime.throw({0x2e, 0xd})\n\t/go/src/runtime/panic.go:1229 +0x3\n\n\
              goroutine 8 [sleep]:\nraft.(*Raft).ticker(0xc0)\n\t/home/raft/raft.go:52 +0x1",
         );
-        assert_eq!(output.into_crash(0), Some(Crash::NoMemory(None)));
+        assert_eq!(output.into_crash(0), Some(Crash::OutOfMemory(None)));
     }
 }

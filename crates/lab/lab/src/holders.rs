@@ -7,7 +7,7 @@ use crate::go_output::{HOLDS_LOCK, Waiting};
 /// Interval at which the kit polls all locks, in microseconds.
 const POLL_INTERVAL_US: u64 = 20_000_000;
 /// A server has few locks, and a test has few servers.
-const HOLDERS_MAX: usize = 16;
+const MAX_HOLDERS: usize = 16;
 
 /// A goroutine that holds a lock.
 #[derive(Debug)]
@@ -16,32 +16,32 @@ pub(crate) struct Holder {
     /// Where the goroutine acquired the lock.
     locked: Code,
     /// Where the goroutine is blocked at the end of the run, or `None` if it has exited.
-    waits: Option<Waiting>,
+    blocked_at: Option<Waiting>,
     /// Whether the goroutine is still in the function that acquired the lock.
     is_inside: bool,
 }
 
 impl Holder {
     /// Records that `function` is on the goroutine's stack.
-    pub(crate) fn is_in(&mut self, function: &str) {
+    pub(crate) fn record_frame(&mut self, function: &str) {
         self.is_inside |= function == self.locked.function;
     }
 
-    pub(crate) fn waits_in(&mut self, place: &Waiting) {
-        self.waits.get_or_insert_with(|| place.clone());
+    pub(crate) fn record_blocked(&mut self, place: &Waiting) {
+        self.blocked_at.get_or_insert_with(|| place.clone());
     }
 
     /// Locations that explain why the lock is still held: the goroutine is blocked, or it returned
     /// without unlocking.
-    fn places(self) -> impl Iterator<Item = Waiting> {
-        let keeps = Waiting {
+    fn locations(self) -> impl Iterator<Item = Waiting> {
+        let lock_site = Waiting {
             state: HOLDS_LOCK.to_owned(),
             code: self.locked,
             count: 1,
             is_test: false,
         };
-        let waits = self.waits.filter(|_| self.is_inside);
-        waits.into_iter().chain([keeps])
+        let blocked_at = self.blocked_at.filter(|_| self.is_inside);
+        blocked_at.into_iter().chain([lock_site])
     }
 }
 
@@ -54,18 +54,18 @@ pub(crate) struct Holders {
 
 impl Holders {
     /// Applies the next event of a run.
-    pub(crate) fn take(&mut self, timed: &Timed<'_>) {
+    pub(crate) fn apply(&mut self, timed: &Timed<'_>) {
         let (us, Line::LockHeld { goroutine, causes }) = (timed.us, &timed.line) else {
             return;
         };
         if us > self.us.saturating_add(POLL_INTERVAL_US / 2) {
             (self.us, self.all) = (us, Vec::new());
         }
-        if self.all.len() < HOLDERS_MAX {
-            self.all.extend(causes.place().map(|locked| Holder {
+        if self.all.len() < MAX_HOLDERS {
+            self.all.extend(causes.location().map(|locked| Holder {
                 goroutine: *goroutine,
                 locked,
-                waits: None,
+                blocked_at: None,
                 is_inside: false,
             }));
         }
@@ -78,13 +78,13 @@ impl Holders {
 
     /// Locations that explain a run that ended at `end_us`, most relevant first. A lock that the
     /// last poll did not report has been released.
-    pub(crate) fn places(self, end_us: u64) -> impl Iterator<Item = Waiting> {
+    pub(crate) fn locations(self, end_us: u64) -> impl Iterator<Item = Waiting> {
         // A test can end just before the next poll.
-        let is_kept = end_us
+        let is_still_held = end_us
             <= self
                 .us
                 .saturating_add(POLL_INTERVAL_US + POLL_INTERVAL_US / 10);
-        let all = self.all.into_iter().filter(move |_| is_kept);
-        all.flat_map(Holder::places)
+        let all = self.all.into_iter().filter(move |_| is_still_held);
+        all.flat_map(Holder::locations)
     }
 }

@@ -17,7 +17,7 @@ pub struct Length {
 
 impl Length {
     /// Measures up to the last moment of `cause`, or to the end of the run if there is none.
-    pub(crate) fn of(cause: Option<&Cause>, actions: &TestActions, end_ms: u64) -> Self {
+    pub(crate) fn measure(cause: Option<&Cause>, actions: &TestActions, end_ms: u64) -> Self {
         let moments = cause.map_or(&[][..], Cause::moments);
         let last = moments.iter().map(|moment| moment.us).max();
         let us = last.unwrap_or(end_ms.saturating_mul(1_000));

@@ -29,7 +29,7 @@ pub use self::cause::Cause;
 pub use self::go_output::{Crash, Waiting};
 pub use self::length::Length;
 pub use self::live::{
-    Begin, COMMAND_MAX, Live, Machine, MessageOrder, Order, RefusedOrder, Stopped,
+    Begin, Live, MAX_COMMAND_LEN, Machine, MessageOrder, Order, OrderError, Stopped,
 };
 pub use self::message::{FromRunner, Refusal, ToRunner};
 pub use self::module::limit_memory;
@@ -37,7 +37,7 @@ pub use self::module::limit_memory;
 pub use self::open::open;
 pub use self::program::{Program, SECTION, SourceFile};
 pub use self::run::{Observer, RunResult, SLICE_US};
-pub use self::saved::{RUN_MAGIC, SavedRun, UnreadableRun};
+pub use self::saved::{RUN_MAGIC, ReadRunError, SavedRun};
 pub use self::schedule::Schedule;
 pub use self::search::{Bug, BugTest, Progress, Search, TestCount};
 pub use self::stores::{DiskHistory, DiskRow, Operation, OperationEnd, StatusChange, StoreHistory};

@@ -4,28 +4,28 @@
 //! A run is determined by its starting point and its timestamped orders, so rewinding is
 //! implemented by replaying from the start.
 
-use log_check::trace::{BrokenRule, TraceChecker};
+use log_check::trace::{TraceChecker, TraceViolation};
 use serde::{Deserialize, Serialize};
 use trace::{Line, OperationStep};
 use wasi_host::{End, Settings};
 
-use crate::run::{SLICE_US, files_of};
+use crate::run::{SLICE_US, source_files};
 use crate::schedule::settings_without_test;
 use crate::{Cause, Observer, Program, Schedule};
 
 mod order;
 
-pub use self::order::{COMMAND_MAX, MessageOrder, Order, RefusedOrder};
+pub use self::order::{MAX_COMMAND_LEN, MessageOrder, Order, OrderError};
 
 /// Orders execute at multiples of this interval, so that a run does not depend on how often it is
 /// polled.
-const GRID_US: u64 = 1_000;
+const ORDER_INTERVAL_US: u64 = 1_000;
 /// Maximum number of servers tracked.
-const SERVERS_MAX: u32 = 16;
+const MAX_SERVERS: u32 = 16;
 /// Maximum trace size in bytes, about half an hour of virtual time.
-const LINES_MAX: usize = 64 << 20;
+const MAX_TRACE_BYTES: usize = 64 << 20;
 /// Maximum bytes of recent program output kept to diagnose an exit.
-const PRINTED_MAX: usize = 1 << 20;
+const MAX_OUTPUT_BYTES: usize = 1 << 20;
 
 /// Executes the program. Implemented by `wasi_host::Program` and by test doubles.
 pub trait Machine: std::fmt::Debug {
@@ -120,7 +120,7 @@ pub enum Stopped {
         /// The 1-based number of the trace line that proves the violation.
         line: usize,
         /// The violation.
-        rule: Box<BrokenRule>,
+        rule: Box<TraceViolation>,
     },
     /// The program exited, for example because a server panicked.
     Ended(Box<Cause>),
@@ -137,29 +137,29 @@ pub struct Live<M> {
     /// Orders with their times in microseconds, in chronological order.
     orders: Vec<(u64, Order)>,
     /// Number of orders executed so far.
-    given: usize,
+    executed: usize,
     run: Run,
 }
 
 /// The state of the current run.
 #[derive(Debug, Default)]
 struct Run {
-    judge: TraceChecker,
+    checker: TraceChecker,
     /// Output not yet returned by `take_lines`.
     lines: Vec<u8>,
     /// Total output so far, in bytes and in lines.
     size: usize,
     count: usize,
     /// The program's most recent output.
-    printed: Vec<u8>,
+    output: Vec<u8>,
     /// The 1-based number of the line that proves the first violation.
-    broken_at: Option<usize>,
+    violation_line: Option<usize>,
     /// Whether each server is running.
     is_up: Vec<bool>,
     /// Whether the user has taken over the servers from the test.
-    is_ours: bool,
+    is_taken_over: bool,
     /// Whether the next violation stops the run.
-    is_judged: bool,
+    stops_on_violation: bool,
     stopped: Option<Stopped>,
 }
 
@@ -172,7 +172,7 @@ impl<M: Machine> Live<M> {
             program,
             begin,
             orders: Vec::new(),
-            given: 0,
+            executed: 0,
             run: Run::default(),
         };
         live.restart();
@@ -205,10 +205,10 @@ impl<M: Machine> Live<M> {
             Begin::Test { schedule, .. } => schedule.live_settings(&self.program),
         };
         self.machine.start(&settings);
-        self.given = 0;
+        self.executed = 0;
         self.run = Run {
-            is_ours: matches!(self.begin, Begin::Servers { .. }),
-            is_judged: true,
+            is_taken_over: matches!(self.begin, Begin::Servers { .. }),
+            stops_on_violation: true,
             ..Run::default()
         };
     }
@@ -222,7 +222,7 @@ impl<M: Machine> Live<M> {
     /// Whether the user has taken over the servers from the test.
     #[must_use]
     pub const fn is_taken_over(&self) -> bool {
-        self.run.is_ours
+        self.run.is_taken_over
     }
 
     /// Takes the trace lines and program output produced since the last call.
@@ -237,7 +237,7 @@ impl<M: Machine> Live<M> {
     }
 
     /// Resumes after an invariant violation. The rest of the run is not checked.
-    pub fn ignore_broken_rule(&mut self) {
+    pub fn ignore_violation(&mut self) {
         if matches!(self.run.stopped, Some(Stopped::Broken { .. })) {
             self.run.stopped = None;
         }
@@ -248,16 +248,16 @@ impl<M: Machine> Live<M> {
     /// # Errors
     ///
     /// Fails if the test still controls the servers, the run has ended, or the order is invalid.
-    pub fn order(&mut self, order: Order) -> Result<(), RefusedOrder> {
-        if !self.run.is_ours {
-            return Err(RefusedOrder::OfTest);
+    pub fn order(&mut self, order: Order) -> Result<(), OrderError> {
+        if !self.run.is_taken_over {
+            return Err(OrderError::TestInControl);
         }
         if matches!(self.run.stopped, Some(Stopped::Ended(_) | Stopped::TooLong)) {
-            return Err(RefusedOrder::Ended);
+            return Err(OrderError::Ended);
         }
         order.check(&self.run.is_up)?;
         self.orders.push((self.now_us(), order));
-        self.give_orders();
+        self.execute_due_orders();
         Ok(())
     }
 
@@ -267,17 +267,17 @@ impl<M: Machine> Live<M> {
         if self.run.stopped.is_some() {
             return false;
         }
-        self.give_orders();
+        self.execute_due_orders();
         let now = self.now_us();
         let left = match self.begin {
-            Begin::Test { us, .. } if !self.run.is_ours => us.saturating_sub(now),
-            _ => GRID_US - now % GRID_US,
+            Begin::Test { us, .. } if !self.run.is_taken_over => us.saturating_sub(now),
+            _ => ORDER_INTERVAL_US - now % ORDER_INTERVAL_US,
         };
         let slice = u32::try_from(left).map_or(SLICE_US, |left| left.min(SLICE_US));
         let end = self.machine.step(slice);
-        self.read();
-        self.end(end.as_ref());
-        if self.run.size > LINES_MAX {
+        self.read_output();
+        self.record_end(end.as_ref());
+        if self.run.size > MAX_TRACE_BYTES {
             self.run.stopped.get_or_insert(Stopped::TooLong);
         }
         self.take_over();
@@ -289,42 +289,42 @@ impl<M: Machine> Live<M> {
         let Begin::Test { us, .. } = self.begin else {
             return;
         };
-        if !self.run.is_ours && self.now_us() >= us {
-            self.run.is_ours = true;
+        if !self.run.is_taken_over && self.now_us() >= us {
+            self.run.is_taken_over = true;
             if self.program.is_tinykv() {
-                self.run.judge.check_history();
+                self.run.checker.check_history();
             }
             // A violation from before the takeover does not stop the session.
-            self.run.is_judged = !self.run.judge.is_broken();
+            self.run.stops_on_violation = !self.run.checker.has_violation();
             self.send_lines("take-over");
         }
     }
 
     /// Executes the orders that are due.
-    fn give_orders(&mut self) {
+    fn execute_due_orders(&mut self) {
         let now = self.now_us();
-        while self.run.is_ours
-            && let Some((at, order)) = self.orders.get(self.given)
+        while self.run.is_taken_over
+            && let Some((at, order)) = self.orders.get(self.executed)
             && *at <= now
         {
             let lines = order.lines(self.run.is_up.len());
-            self.given += 1;
+            self.executed += 1;
             self.send_lines(&lines);
         }
     }
 
     fn send_lines(&mut self, lines: &str) {
         let end = self.machine.order(lines);
-        self.end(end.as_ref());
+        self.record_end(end.as_ref());
     }
 
     /// Records the cause if the program has ended.
-    fn end(&mut self, end: Option<&End>) {
+    fn record_end(&mut self, end: Option<&End>) {
         if let Some(end) = end {
-            self.read();
+            self.read_output();
             let schedule = Schedule { test: 0, number: 1 };
             let mut observer = Observer::new(&self.program, schedule, false);
-            observer.read(&self.run.printed);
+            observer.read(&self.run.output);
             let cause = observer.finish(end, 0).cause.unwrap_or(Cause::Failed);
             let ended = Stopped::Ended(Box::new(cause));
             self.run.stopped.get_or_insert(ended);
@@ -332,20 +332,20 @@ impl<M: Machine> Live<M> {
     }
 
     /// Processes new output.
-    fn read(&mut self) {
+    fn read_output(&mut self) {
         let lines = self.machine.take_output();
         for line in lines.split_inclusive(|byte| *byte == b'\n') {
             self.run.read(line.strip_suffix(b"\n").unwrap_or(line));
         }
         self.run.size += lines.len();
         self.run.lines.extend(lines);
-        if self.run.is_ours
-            && self.run.is_judged
-            && let Some(line) = self.run.broken_at
+        if self.run.is_taken_over
+            && self.run.stops_on_violation
+            && let Some(line) = self.run.violation_line
         {
-            self.run.is_judged = false;
-            let rule = self.run.judge.outcome().broken.map(|mut rule| {
-                rule.resolve_locations(&files_of(&self.program));
+            self.run.stops_on_violation = false;
+            let rule = self.run.checker.outcome().broken.map(|mut rule| {
+                rule.resolve_locations(&source_files(&self.program));
                 Box::new(rule)
             });
             self.run.stopped = rule.map(|rule| Stopped::Broken { line, rule });
@@ -357,27 +357,30 @@ impl Run {
     /// Processes one line, without its newline.
     fn read(&mut self, line: &[u8]) {
         self.count += 1;
-        let event = self.judge.read(line).map(|timed| (timed.group, timed.line));
+        let event = self
+            .checker
+            .read(line)
+            .map(|timed| (timed.group, timed.line));
         if event.is_none() {
-            if self.printed.len() > PRINTED_MAX {
-                self.printed.drain(..PRINTED_MAX / 2);
+            if self.output.len() > MAX_OUTPUT_BYTES {
+                self.output.drain(..MAX_OUTPUT_BYTES / 2);
             }
-            self.printed.extend_from_slice(line);
-            self.printed.push(b'\n');
+            self.output.extend_from_slice(line);
+            self.output.push(b'\n');
         }
         if let Some((_, Line::Operation { step, .. })) = &event
             && matches!(step, OperationStep::End { .. })
         {
-            self.judge.check_history();
+            self.checker.check_history();
         }
-        if self.broken_at.is_none() && self.judge.is_broken() {
-            self.broken_at = Some(self.count);
+        if self.violation_line.is_none() && self.checker.has_violation() {
+            self.violation_line = Some(self.count);
         }
         // In TinyKV, peer events do not indicate whether the store is running.
         let (server, is_up, size) = match event {
-            Some((0, Line::Start { server, size, .. })) => (server, true, size.min(SERVERS_MAX)),
+            Some((0, Line::Start { server, size, .. })) => (server, true, size.min(MAX_SERVERS)),
             Some((0, Line::Crash { server, .. })) => (server, false, 0),
-            Some((_, Line::StoreStatus { store, is_up })) if store < SERVERS_MAX => {
+            Some((_, Line::StoreStatus { store, is_up })) if store < MAX_SERVERS => {
                 (store, is_up, store + 1)
             }
             _ => return,

@@ -10,7 +10,7 @@ pub struct ToRunner {
     /// The run to execute.
     pub schedule: Schedule,
     /// Whether to include the full trace and output in the result.
-    pub wants_lines: bool,
+    pub include_lines: bool,
 }
 
 /// A message from a runner.

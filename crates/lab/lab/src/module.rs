@@ -1,38 +1,38 @@
 //! Limits the memory of a WebAssembly module.
 
 /// Memory limit per run, in bytes. Correct solutions need 10 to 150 MB.
-pub(crate) const MEMORY_MAX: u32 = 512 << 20;
+pub(crate) const MAX_MEMORY: u32 = 512 << 20;
 /// WebAssembly page size in bytes.
-const PAGE: u32 = 64 << 10;
+const PAGE_SIZE: u32 = 64 << 10;
 /// Size of the header: the magic number and the version.
-const HEAD: usize = 8;
+const HEADER_SIZE: usize = 8;
 /// ID of the memory section.
-const MEMORY: u8 = 5;
+const MEMORY_SECTION_ID: u8 = 5;
 
 /// Sets the maximum memory of a WebAssembly module. The engine enforces it even if the program
 /// never yields. Input that is not a module with exactly one memory is returned unchanged: either
 /// the engine rejects it or there is nothing to limit.
 #[must_use]
 pub fn limit_memory(module: &[u8]) -> Vec<u8> {
-    limited(module).unwrap_or_else(|| module.to_vec())
+    try_limit_memory(module).unwrap_or_else(|| module.to_vec())
 }
 
-fn limited(module: &[u8]) -> Option<Vec<u8>> {
-    let mut at = HEAD;
+fn try_limit_memory(module: &[u8]) -> Option<Vec<u8>> {
+    let mut at = HEADER_SIZE;
     loop {
         let kind = *module.get(at)?;
-        let (size, begin) = read_number(module, at + 1)?;
-        let end = begin.checked_add(usize::try_from(size).ok()?)?;
-        let content = module.get(begin..end)?;
-        if kind == MEMORY {
+        let (size, start) = read_leb128(module, at + 1)?;
+        let end = start.checked_add(usize::try_from(size).ok()?)?;
+        let content = module.get(start..end)?;
+        if kind == MEMORY_SECTION_ID {
             // Layout: memory count (1), flags, initial size.
             let flags = *content.get(1).filter(|_| content[0] == 1)?;
-            let (pages, _) = read_number(content, 2)?;
+            let (pages, _) = read_leb128(content, 2)?;
             let mut limited = vec![1, flags | 1];
-            write_number(&mut limited, pages);
-            write_number(&mut limited, MEMORY_MAX / PAGE);
+            write_leb128(&mut limited, pages);
+            write_leb128(&mut limited, MAX_MEMORY / PAGE_SIZE);
             let mut all = module[..=at].to_vec();
-            write_number(&mut all, u32::try_from(limited.len()).ok()?);
+            write_leb128(&mut all, u32::try_from(limited.len()).ok()?);
             all.extend(limited);
             all.extend(&module[end..]);
             return Some(all);
@@ -42,7 +42,7 @@ fn limited(module: &[u8]) -> Option<Vec<u8>> {
 }
 
 /// Reads a LEB128 number at `from`, and returns it with the offset of the next byte.
-fn read_number(bytes: &[u8], from: usize) -> Option<(u32, usize)> {
+fn read_leb128(bytes: &[u8], from: usize) -> Option<(u32, usize)> {
     let mut number = 0;
     for nth in 0..5 {
         let byte = *bytes.get(from + nth)?;
@@ -54,7 +54,7 @@ fn read_number(bytes: &[u8], from: usize) -> Option<(u32, usize)> {
     None
 }
 
-fn write_number(bytes: &mut Vec<u8>, mut number: u32) {
+fn write_leb128(bytes: &mut Vec<u8>, mut number: u32) {
     while number >= 0x80 {
         bytes.push(number.to_le_bytes()[0] | 0x80);
         number >>= 7;
@@ -68,7 +68,7 @@ mod tests {
 
     /// A module with an unknown section, a memory, and one more section.
     fn module(memory: &[u8]) -> Vec<u8> {
-        let size = u8::try_from(memory.len()).expect("short");
+        let size = u8::try_from(memory.len()).expect("section size should fit in u8");
         [
             b"\0asm\x01\0\0\0\0\x02\x01a\x05",
             &[size][..],

@@ -2,7 +2,7 @@
 
 use js_sys::WebAssembly::Module;
 use js_sys::{ArrayBuffer, Uint8Array};
-use wasi_host::Refused;
+use wasi_host::ImportError;
 use wasm_bindgen::JsCast;
 
 use crate::{Program, Refusal, SECTION};
@@ -13,14 +13,14 @@ use crate::{Program, Refusal, SECTION};
 ///
 /// Fails if the module was not built by this version of the kit, or imports a forbidden function.
 pub fn open(module: &Module) -> Result<(wasi_host::Program, Program), Refusal> {
-    let running = wasi_host::Program::new(module.clone()).map_err(|refused| match refused {
-        Refused::NoKit => Refusal::NoKit,
-        Refused::Forbidden { module, name } => Refusal::Forbidden(format!("{module}.{name}")),
+    let executor = wasi_host::Program::new(module.clone()).map_err(|error| match error {
+        ImportError::NoKit => Refusal::NoKit,
+        ImportError::Forbidden { module, name } => Refusal::Forbidden(format!("{module}.{name}")),
     })?;
     let section = Module::custom_sections(module, SECTION).get(0);
     let section = section
         .dyn_into::<ArrayBuffer>()
         .map_err(|_| Refusal::NoKit)?;
     let program = Program::read(&Uint8Array::new(&section).to_vec());
-    Ok((running, program.ok_or(Refusal::OtherKit)?))
+    Ok((executor, program.ok_or(Refusal::OtherKit)?))
 }

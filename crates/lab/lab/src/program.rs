@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 /// The name of the custom section with the [`Program`], as JSON.
 pub const SECTION: &str = "raftkit";
 /// The supported kit version.
-const KIT: u32 = 1;
+const KIT_VERSION: u32 = 1;
 /// The test that the kit adds to TinyKV's tests.
 const POWER_TEST: &str = "TestPowerFails";
 /// Course-provided files in the student's directory. Bugs are never attributed to them.
@@ -20,15 +20,16 @@ pub struct Program {
     /// The version of Go, for example `go1.26.8`.
     pub go: String,
     /// The directory name.
-    pub folder: String,
+    #[serde(rename = "folder")]
+    pub dir: String,
     /// The course, if it is not MIT 6.824: `tinykv`.
     #[serde(default)]
     pub course: String,
     /// The names of all tests, in the order of the files.
     pub tests: Vec<String>,
     /// Whether the program supports interactive control. See [`Live`](crate::Live).
-    #[serde(default)]
-    pub hand: bool,
+    #[serde(default, rename = "hand")]
+    pub is_interactive: bool,
     /// The source files, used to quote lines.
     #[serde(with = "files")]
     pub files: Vec<SourceFile>,
@@ -55,21 +56,21 @@ impl Program {
     pub fn read(section: &[u8]) -> Option<Self> {
         let program: Self = serde_json::from_slice(section).ok()?;
         let fits = u16::try_from(program.tests.len()).is_ok();
-        (program.kit == KIT && fits && !program.tests.is_empty()).then_some(program)
+        (program.kit == KIT_VERSION && fits && !program.tests.is_empty()).then_some(program)
     }
 
     /// Index of the test added by the kit, if any.
     #[must_use]
     pub fn added_test(&self) -> Option<u16> {
-        let place = self.tests.iter().position(|test| test == POWER_TEST)?;
-        u16::try_from(place).ok()
+        let index = self.tests.iter().position(|test| test == POWER_TEST)?;
+        u16::try_from(index).ok()
     }
 
     /// Whether the student wrote this file, as opposed to the course's tests and helpers.
     #[must_use]
-    pub fn is_own(&self, file: &str) -> bool {
-        let is_there = self.files.iter().any(|own| own.name == file);
-        is_there && !file.ends_with("_test.go") && !COURSE_FILES.contains(&file)
+    pub fn is_student_file(&self, file: &str) -> bool {
+        let exists = self.files.iter().any(|own| own.name == file);
+        exists && !file.ends_with("_test.go") && !COURSE_FILES.contains(&file)
     }
 
     /// Whether a stack frame for `function` can belong to the student's `file`. The name alone is
@@ -78,32 +79,35 @@ impl Program {
     pub(crate) fn has_function(&self, file: &str, function: &str) -> bool {
         let own = self.files.iter().filter(|own| own.name == file);
         let lines = own.flat_map(|own| own.text.lines());
-        let mut heads = lines
+        let mut headers = lines
             .filter(|line| line.trim_start().starts_with("func"))
             .peekable();
-        let declares = |head: &str| head.split([' ', '(', ')', '[']).any(|it| it == function);
-        self.is_own(file) && (heads.peek().is_none() || heads.any(declares))
+        let declares = |header: &str| header.split([' ', '(', ')', '[']).any(|it| it == function);
+        self.is_student_file(file) && (headers.peek().is_none() || headers.any(declares))
     }
 
     /// Finds the innermost student function in a JavaScript stack trace, which contains mangled Go
     /// names such as `raft.__Raft_.persist`.
     #[must_use]
-    pub fn function_in(&self, stack: &str) -> Option<Code> {
+    pub fn find_function(&self, stack: &str) -> Option<Code> {
         stack.lines().find_map(|line| {
             let line = line.trim().trim_start_matches("at ");
             let name = line.split([' ', '@']).next()?.rsplit('.').next()?;
-            self.declaration(name)
+            self.find_declaration(name)
         })
     }
 
     /// Finds the declaration of a function in the student's code.
-    fn declaration(&self, function: &str) -> Option<Code> {
-        let begin = format!(" {function}(");
-        let own = self.files.iter().filter(|file| self.is_own(&file.name));
+    fn find_declaration(&self, function: &str) -> Option<Code> {
+        let pattern = format!(" {function}(");
+        let own = self
+            .files
+            .iter()
+            .filter(|file| self.is_student_file(&file.name));
         own.into_iter().find_map(|file| {
             let mut lines = (1..).zip(file.text.lines());
-            let is_here = |line: &str| line.starts_with("func ") && line.contains(&begin);
-            let (line, _) = lines.find(|(_, line)| is_here(line))?;
+            let is_declaration = |line: &str| line.starts_with("func ") && line.contains(&pattern);
+            let (line, _) = lines.find(|(_, line)| is_declaration(line))?;
             Some(Code {
                 file: file.name.clone(),
                 line,
@@ -156,13 +160,17 @@ mod tests {
 
     #[test]
     fn section_contains_sources_and_tests() {
-        let program = Program::read(SECTION.as_bytes()).expect("a good section");
+        let program = Program::read(SECTION.as_bytes()).expect("section should parse");
         assert_eq!(program.tests, ["TestA3A"]);
         assert_eq!(program.line("raft.go", 3), Some("x := 1"));
         assert_eq!(program.line("raft.go", 0), None);
         assert_eq!(program.line("log.go", 1), None);
-        let is_own = |file| program.is_own(file);
-        assert!(is_own("raft.go") && !is_own("test_test.go") && !is_own("config.go"));
+        let is_student_file = |file| program.is_student_file(file);
+        assert!(
+            is_student_file("raft.go")
+                && !is_student_file("test_test.go")
+                && !is_student_file("config.go")
+        );
     }
 
     #[test]
@@ -185,10 +193,12 @@ mod tests {
             "runtime.mallocgc@https://a/b.js:wasm-function[3]:0x2\n\
              raft.__Raft_.persist@https://a/b.js:wasm-function[7]:0x5",
         ] {
-            let code = program.function_in(stack).expect("a function");
+            let code = program
+                .find_function(stack)
+                .expect("stack should contain a student function");
             assert_eq!((code.line, &*code.function), (3, "persist"));
         }
-        assert_eq!(program.function_in("lab.__config_.start@a"), None);
+        assert_eq!(program.find_function("lab.__config_.start@a"), None);
     }
 
     #[test]

@@ -1,23 +1,23 @@
 //! Derives the result of a run from its output.
 
-use log_check::trace::{BrokenRule, TestActions, TraceChecker};
+use log_check::trace::{TestActions, TraceChecker, TraceViolation};
 use serde::{Deserialize, Serialize};
 use trace::{Line, Timed};
 use types::codec;
 use wasi_host::End;
 
 use crate::cause::Cause;
-use crate::flood::FloodGauge;
+use crate::flood::FloodDetector;
 use crate::go_output::{Crash, GoOutput, Waiting};
 use crate::{Length, Program, Schedule};
 
 /// Length of one execution slice, in virtual microseconds.
 pub const SLICE_US: u32 = 100_000;
 /// Maximum bytes of output kept when the lines are requested.
-const LINES_MAX: usize = 64 << 20;
+const MAX_TRACE_BYTES: usize = 64 << 20;
 /// A test counts as making progress if a client got a response within this many virtual
 /// milliseconds.
-const PROGRESS_MS: u64 = 60_000;
+const PROGRESS_WINDOW_MS: u64 = 60_000;
 
 /// The result of one run.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -46,30 +46,30 @@ pub struct RunResult {
 pub struct Observer<'a> {
     program: &'a Program,
     schedule: Schedule,
-    judge: TraceChecker,
+    checker: TraceChecker,
     go: GoOutput,
-    flood: FloodGauge,
+    flood: FloodDetector,
     actions: TestActions,
     /// When a client last received a response, in virtual milliseconds.
-    answered_ms: Option<u64>,
+    last_response_ms: Option<u64>,
     hash: u64,
     lines: Option<Vec<u8>>,
 }
 
 impl<'a> Observer<'a> {
-    /// Creates an observer. If `wants_lines` is set, the result includes all lines.
+    /// Creates an observer. If `include_lines` is set, the result includes all lines.
     #[must_use]
-    pub fn new(program: &'a Program, schedule: Schedule, wants_lines: bool) -> Self {
+    pub fn new(program: &'a Program, schedule: Schedule, include_lines: bool) -> Self {
         Self {
             program,
             schedule,
-            judge: TraceChecker::new(),
+            checker: TraceChecker::new(),
             go: GoOutput::default(),
-            flood: FloodGauge::default(),
+            flood: FloodDetector::default(),
             actions: TestActions::default(),
-            answered_ms: None,
+            last_response_ms: None,
             hash: 0,
-            lines: wants_lines.then(Vec::new),
+            lines: include_lines.then(Vec::new),
         }
     }
 
@@ -77,18 +77,22 @@ impl<'a> Observer<'a> {
     pub fn read(&mut self, lines: &[u8]) {
         for line in trace::lines(lines).filter(|line| !line.is_empty()) {
             self.hash = codec::chain(self.hash, line);
-            if let Some(timed) = self.judge.read(line) {
-                self.flood.take(&timed);
-                self.go.holders.take(&timed);
-                self.actions.take(&timed);
-                if matches!(timed.line, Line::Answer(_)) {
-                    self.answered_ms = Some(timed.us / 1_000);
+            if let Some(timed) = self.checker.read(line) {
+                self.flood.apply(&timed);
+                self.go.holders.apply(&timed);
+                self.actions.record(&timed);
+                if matches!(timed.line, Line::Completion(_)) {
+                    self.last_response_ms = Some(timed.us / 1_000);
                 }
             } else {
                 self.go.read(self.program, &String::from_utf8_lossy(line));
             }
         }
-        if let Some(kept) = self.lines.as_mut().filter(|kept| kept.len() < LINES_MAX) {
+        if let Some(kept) = self
+            .lines
+            .as_mut()
+            .filter(|kept| kept.len() < MAX_TRACE_BYTES)
+        {
             kept.extend_from_slice(lines);
         }
     }
@@ -106,11 +110,11 @@ impl<'a> Observer<'a> {
         let has_failed = !(has_passed || *end == End::Exit(0) && self.go.is_skipped());
         let has_exited = matches!(end, End::Exit(_)) && !self.should_abort();
         let reason = self.go.reason(has_exited).filter(|_| !has_passed);
-        let mut verdict = self.judge.finish();
+        let mut verdict = self.checker.finish();
         verdict.standstill = verdict.standstill.filter(|_| has_failed);
         let (broken, standstill) = (&mut verdict.broken, &mut verdict.standstill);
         if broken.is_some() || standstill.is_some() {
-            let files = files_of(self.program);
+            let files = source_files(self.program);
             broken
                 .iter_mut()
                 .for_each(|rule| rule.resolve_locations(&files));
@@ -119,49 +123,52 @@ impl<'a> Observer<'a> {
                 .for_each(|still| still.resolve_locations(&files));
         }
         let by_end = match end {
-            End::MemoryFull => Some(Cause::MemoryFull),
-            End::OutputFull => Some(Cause::OutputFull),
-            End::Trap(text) if is_stack_full(text) => {
-                Some(Cause::StackFull(self.program.function_in(text)))
+            End::MemoryLimit => Some(Cause::MemoryLimit),
+            End::OutputLimit => Some(Cause::OutputLimit),
+            End::Trap(text) if is_stack_overflow(text) => {
+                Some(Cause::StackOverflow(self.program.find_function(text)))
             }
             End::Trap(text) => Some(Cause::Crash(Crash::Panic {
                 message: text.lines().next().unwrap_or_default().to_owned(),
                 code: None,
             })),
-            End::TimeOver => Some(Cause::Crash(Crash::NoEnd(Vec::new()))),
+            End::TimeLimit => Some(Cause::Crash(Crash::Timeout(Vec::new()))),
             End::Exit(_) => None,
         };
         // After a panic, Go exits with a trap. The printed output is more informative.
         let is_aborted = self.go.is_aborted();
         let crash = self.go.into_crash(virtual_ms.saturating_mul(1_000));
-        let fell = crash.map(Cause::Crash).or(by_end).filter(|_| !is_aborted);
+        let fatal = crash.map(Cause::Crash).or(by_end).filter(|_| !is_aborted);
         let is_only_slow = self.schedule.has_delays()
-            && (self.answered_ms).is_some_and(|ms| virtual_ms < ms + PROGRESS_MS);
-        let fell = fell.filter(|cause| !(is_only_slow && is_timeout(cause)));
+            && (self.last_response_ms).is_some_and(|ms| virtual_ms < ms + PROGRESS_WINDOW_MS);
+        let fatal = fatal.filter(|cause| !(is_only_slow && is_timeout(cause)));
         let flood = self.flood.call().map(|call| Cause::Flood(call.to_owned()));
-        let is_mild = verdict.broken.as_ref().is_some_and(BrokenRule::is_mild);
+        let is_mild = verdict
+            .broken
+            .as_ref()
+            .is_some_and(TraceViolation::is_minor);
         let rule = verdict.broken.map(|broken| Cause::Rule(Box::new(broken)));
         let (mild, rule) = if is_mild { (rule, None) } else { (None, rule) };
         let stuck = verdict
             .standstill
             .map(|still| Cause::Standstill(Box::new(still)));
         // The harness may panic when it aborts a test. Prefer the underlying cause.
-        let is_of_tester = |crash: &Cause| match crash {
+        let is_harness_failure = |crash: &Cause| match crash {
             Cause::Crash(Crash::Panic { code, .. }) => code.is_none(),
-            Cause::Crash(Crash::NoEnd(_)) => true,
+            Cause::Crash(Crash::Timeout(_)) => true,
             _ => false,
         };
         let is_known = matches!(&stuck, Some(stuck) if stuck.is_certain());
-        let fell = fell.filter(|crash| !is_known || !is_of_tester(crash));
+        let fatal = fatal.filter(|crash| !is_known || !is_harness_failure(crash));
         let mild = mild.filter(|_| !is_known);
         let failed = has_failed.then_some(Cause::Failed);
-        let cause = rule.or(flood).or(fell).or(mild).or(stuck).or(failed);
+        let cause = rule.or(flood).or(fatal).or(mild).or(stuck).or(failed);
         // Injected delays can exceed the lab's time limits, which is not a bug.
         let cause = cause.filter(|cause| cause.is_certain() || !self.schedule.has_delays());
         RunResult {
             schedule: self.schedule,
             has_passed,
-            length: Length::of(cause.as_ref(), &self.actions, virtual_ms),
+            length: Length::measure(cause.as_ref(), &self.actions, virtual_ms),
             cause,
             reason,
             virtual_ms,
@@ -172,7 +179,7 @@ impl<'a> Observer<'a> {
 }
 
 /// The name and content of each source file.
-pub(crate) fn files_of(program: &Program) -> Vec<(String, String)> {
+pub(crate) fn source_files(program: &Program) -> Vec<(String, String)> {
     let files = program.files.iter();
     files
         .map(|file| (file.name.clone(), file.text.clone()))
@@ -181,11 +188,11 @@ pub(crate) fn files_of(program: &Program) -> Vec<(String, String)> {
 
 /// Whether the test timed out without a deadlock.
 fn is_timeout(cause: &Cause) -> bool {
-    matches!(cause, Cause::Crash(Crash::NoEnd(all)) if !all.iter().any(Waiting::wants_lock))
+    matches!(cause, Cause::Crash(Crash::Timeout(all)) if !all.iter().any(Waiting::waits_for_lock))
 }
 
 /// Whether this is the stack overflow message of Chromium, Node, Safari or Firefox.
-fn is_stack_full(message: &str) -> bool {
+fn is_stack_overflow(message: &str) -> bool {
     message.contains("call stack") || message.contains("recursion")
 }
 
@@ -196,7 +203,7 @@ impl RunResult {
         Self {
             schedule,
             has_passed: false,
-            cause: Some(Cause::Hangs),
+            cause: Some(Cause::Hang),
             reason: None,
             length: Length {
                 faults: u32::MAX,
@@ -214,7 +221,7 @@ impl RunResult {
         let mut us = 0;
         let lines = trace::lines(&self.lines).filter(|line| !line.is_empty());
         lines.filter_map(move |line| {
-            let Some(timed) = Timed::read(line) else {
+            let Some(timed) = Timed::parse(line) else {
                 return Some((us, line));
             };
             us = timed.us;
@@ -258,7 +265,7 @@ mod tests {
     fn last_line_of_killed_program_is_not_reason() {
         let reason = |end| run(1, "2024/01/01 00:00:03 apply error\n", &end).reason;
         assert!(reason(End::Exit(1)).is_some());
-        assert_eq!(reason(End::MemoryFull), None);
+        assert_eq!(reason(End::MemoryLimit), None);
     }
 
     #[test]
@@ -286,7 +293,7 @@ mod tests {
 
     #[test]
     fn deadlock_reports_lock_site_or_blocked_holder() {
-        let waits = |id: u32, state: &str, function: &str, line: u32| {
+        let blocked = |id: u32, state: &str, function: &str, line: u32| {
             format!(
                 "goroutine {id} [{state}, 2 minutes]:\nraft.(*Raft).{function}(0xc0)\n\
                 \t/raft/raft.go:{line} +0x1\ncreated by raft.(*Raft).vote in goroutine 1\n\n"
@@ -295,19 +302,19 @@ mod tests {
         let detail = |holder: &str, end_ms: u64| {
             let lines = "{\"us\":120000000,\"holds\":2,\"goroutine\":9,\"at\":\"raft.go:40\",\
                 \"in\":\"vote\"}\npanic: test timed out after 2m10s\n";
-            let lines = lines.to_owned() + &waits(7, "sync.Mutex.Lock", "GetState", 12) + holder;
+            let lines = lines.to_owned() + &blocked(7, "sync.Mutex.Lock", "GetState", 12) + holder;
             let cause = run_until(end_ms, 1, &lines, &End::Exit(2)).cause;
-            log_check::locale(i18n::Lang::En).say(&cause.expect("a cause").detail())
+            log_check::locale(i18n::Lang::En).translate(&cause.expect("run should fail").detail())
         };
-        let keeps = "raft.go:40 vote acquires a lock and never releases it.";
-        let asks = "raft.go:12 GetState is waiting for a lock.";
-        assert_eq!(detail("", 140_003), format!("{keeps} {asks}"));
-        assert!(detail(&waits(9, "sleep", "ticker", 70), 130_000).starts_with(keeps));
+        let holder_text = "raft.go:40 vote acquires a lock and never releases it.";
+        let waiter_text = "raft.go:12 GetState is waiting for a lock.";
+        assert_eq!(detail("", 140_003), format!("{holder_text} {waiter_text}"));
+        assert!(detail(&blocked(9, "sleep", "ticker", 70), 130_000).starts_with(holder_text));
         assert_eq!(
-            detail(&waits(9, "sleep", "vote", 44), 130_000),
-            format!("raft.go:44 vote sleeps in a loop. {keeps} {asks}")
+            detail(&blocked(9, "sleep", "vote", 44), 130_000),
+            format!("raft.go:44 vote sleeps in a loop. {holder_text} {waiter_text}")
         );
-        assert_eq!(detail("", 300_000), asks, "later looks did not find it");
+        assert_eq!(detail("", 300_000), waiter_text, "lock was released");
     }
 
     #[test]
@@ -315,13 +322,13 @@ mod tests {
         let cause = |message: &str| {
             let stacks = "goroutine 3 [running]:\ngoroutine 9 [sleep]:\nraft.f()\n\traft.go:7\n";
             let cause = run(2, &format!("{message}\n{stacks}"), &End::Exit(2)).cause;
-            cause.expect("a cause")
+            cause.expect("run should have a failure cause")
         };
         assert_eq!(cause("fatal error: oh").code(), None);
         let full = cause("fatal error: runtime: cannot allocate memory");
-        assert_eq!(full, Cause::Crash(Crash::NoMemory(None)));
-        let refused = cause("panic: unmatched version");
-        assert_eq!(refused, Cause::Crash(Crash::EpochRefused));
+        assert_eq!(full, Cause::Crash(Crash::OutOfMemory(None)));
+        let rejected = cause("panic: unmatched version");
+        assert_eq!(rejected, Cause::Crash(Crash::EpochRejected));
     }
 
     #[test]
@@ -347,18 +354,18 @@ mod tests {
     #[test]
     fn abnormal_exits_map_to_distinct_causes() {
         let cause = |end| run(2, "", &end).cause;
-        assert_eq!(cause(End::MemoryFull), Some(Cause::MemoryFull));
-        assert_eq!(cause(End::OutputFull), Some(Cause::OutputFull));
+        assert_eq!(cause(End::MemoryLimit), Some(Cause::MemoryLimit));
+        assert_eq!(cause(End::OutputLimit), Some(Cause::OutputLimit));
         let trap = End::Trap("unreachable".to_owned());
         let panic = "panic: oh [recovered, repanicked]\n\ngoroutine 1 [running]:\n";
         let Some(Cause::Crash(Crash::Panic { message, .. })) = run(1, panic, &trap).cause else {
-            panic!("no panic was found")
+            panic!("expected a panic")
         };
         assert_eq!(message, "oh");
         let deep = End::Trap("Maximum call stack size exceeded".to_owned());
-        assert_eq!(cause(deep), Some(Cause::StackFull(None)));
+        assert_eq!(cause(deep), Some(Cause::StackOverflow(None)));
         // Firefox uses a different message.
         let deep = End::Trap("too much recursion".to_owned());
-        assert_eq!(cause(deep), Some(Cause::StackFull(None)));
+        assert_eq!(cause(deep), Some(Cause::StackOverflow(None)));
     }
 }

@@ -25,24 +25,24 @@ pub struct SavedRun {
 
 /// Why a saved run cannot be opened.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-pub enum UnreadableRun {
+pub enum ReadRunError {
     /// The file was saved by a different version of the playground.
-    #[error("another version of the playground has saved this run")]
+    #[error("this run was saved by another playground version")]
     OtherVersion,
     /// The file is corrupt.
-    #[error("the file is damaged")]
-    Damaged,
+    #[error("the file is corrupt")]
+    Corrupt,
 }
 
 impl SavedRun {
-    /// Serializes the run. Program output is included only if `has_output` is set.
+    /// Serializes the run. Program output is included only if `include_output` is set.
     #[must_use]
-    pub fn write(&self, has_output: bool) -> Vec<u8> {
+    pub fn write(&self, include_output: bool) -> Vec<u8> {
         let mut run = self.clone();
-        if !has_output {
+        if !include_output {
             let lines = run.result.lines.split_inclusive(|byte| *byte == b'\n');
             run.result.lines = lines
-                .filter(|line| Timed::read(line).is_some())
+                .filter(|line| Timed::parse(line).is_some())
                 .flatten()
                 .copied()
                 .collect();
@@ -55,15 +55,13 @@ impl SavedRun {
     ///
     /// # Errors
     ///
-    /// Returns [`UnreadableRun`] if the file is corrupt or has a different format version.
-    pub fn read(bytes: &[u8]) -> Result<Self, UnreadableRun> {
-        let rest = bytes
-            .strip_prefix(RUN_MAGIC)
-            .ok_or(UnreadableRun::Damaged)?;
+    /// Returns [`ReadRunError`] if the file is corrupt or has a different format version.
+    pub fn read(bytes: &[u8]) -> Result<Self, ReadRunError> {
+        let rest = bytes.strip_prefix(RUN_MAGIC).ok_or(ReadRunError::Corrupt)?;
         match rest.split_first() {
-            Some((&VERSION, run)) => codec::decode(run).map_err(|_| UnreadableRun::Damaged),
-            Some(_) => Err(UnreadableRun::OtherVersion),
-            None => Err(UnreadableRun::Damaged),
+            Some((&VERSION, run)) => codec::decode(run).map_err(|_| ReadRunError::Corrupt),
+            Some(_) => Err(ReadRunError::OtherVersion),
+            None => Err(ReadRunError::Corrupt),
         }
     }
 }
@@ -86,7 +84,7 @@ mod tests {
         let file = run.write(false);
         let text = String::from_utf8_lossy(&file);
         assert!(!text.contains("secret") && text.contains("kill"));
-        let read = SavedRun::read(&file).expect("a run");
+        let read = SavedRun::read(&file).expect("saved run should parse");
         assert_eq!(
             (read.test, read.result.schedule),
             (run.test.clone(), run.result.schedule)
@@ -96,15 +94,12 @@ mod tests {
 
     #[test]
     fn corrupt_or_incompatible_file_is_rejected() {
-        assert_eq!(SavedRun::read(b"RPrn"), Err(UnreadableRun::Damaged));
+        assert_eq!(SavedRun::read(b"RPrn"), Err(ReadRunError::Corrupt));
         assert_eq!(
             SavedRun::read(b"RPrn\x01\xff\xff"),
-            Err(UnreadableRun::Damaged)
+            Err(ReadRunError::Corrupt)
         );
-        assert_eq!(
-            SavedRun::read(b"RPrn\x07"),
-            Err(UnreadableRun::OtherVersion)
-        );
-        assert_eq!(SavedRun::read(b"other"), Err(UnreadableRun::Damaged));
+        assert_eq!(SavedRun::read(b"RPrn\x07"), Err(ReadRunError::OtherVersion));
+        assert_eq!(SavedRun::read(b"other"), Err(ReadRunError::Corrupt));
     }
 }

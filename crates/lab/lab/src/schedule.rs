@@ -3,17 +3,17 @@
 use serde::{Deserialize, Serialize};
 use wasi_host::Settings;
 
-use crate::module::MEMORY_MAX;
+use crate::module::MAX_MEMORY;
 use crate::program::Program;
 
 /// Maximum virtual duration of a run. No lab test takes longer than two minutes.
-const TIME_MAX_NS: u64 = 600_000_000_000;
+const MAX_RUN_TIME_NS: u64 = 600_000_000_000;
 /// Go's test timeout, which fires first so that we get a goroutine dump. The lab allows two minutes
 /// per test, but correct solutions can take longer under injected delays.
-const TEST_SECONDS_MAX: u32 = 130;
-const TEST_SECONDS_MAX_DELAYED: u32 = 300;
+const TEST_TIMEOUT_SECS: u32 = 130;
+const DELAYED_TEST_TIMEOUT_SECS: u32 = 300;
 /// TinyKV has no per-test time limit, and some of its tests delete all keys one at a time.
-const TEST_SECONDS_MAX_TINYKV: u32 = 580;
+const TINYKV_TEST_TIMEOUT_SECS: u32 = 580;
 /// Disturbances applied in rotation to every second run.
 const DISTURBANCES: [Disturbance; 5] = [
     Disturbance::busy(5_000),
@@ -24,7 +24,7 @@ const DISTURBANCES: [Disturbance; 5] = [
 ];
 /// Disturbances for TinyKV. Its messages are delivered in order, so a delayed one blocks all later
 /// ones. Longer delays would exceed the election timeout and fail correct solutions.
-const DISTURBANCES_TINYKV: [Disturbance; 5] = [
+const TINYKV_DISTURBANCES: [Disturbance; 5] = [
     Disturbance::busy(5_000),
     Disturbance::delay(12_000),
     Disturbance::busy(12_000),
@@ -33,14 +33,14 @@ const DISTURBANCES_TINYKV: [Disturbance; 5] = [
 ];
 /// Time limit of an interactive session, in virtual seconds. All limits have the same number of
 /// digits, because changing the length of the arguments would change the run.
-const LIVE_SECONDS_MAX: u32 = 999;
+const LIVE_TIMEOUT_SECS: u32 = 999;
 /// The test that starts servers for interactive control.
 const LIVE_TEST: &str = "TestByHand";
 /// Probability, in percent, of yielding to another goroutine at a lock.
 const SHUFFLE_PERCENT: u32 = 10;
 /// Write latency in microseconds for one in four TinyKV runs. Fast writes let clients send many
 /// more requests, and some bugs appear only under load.
-const QUICK_WRITE_US: u32 = 2_000;
+const FAST_WRITE_US: u32 = 2_000;
 
 /// How a run differs from one on the lab's own network.
 struct Disturbance {
@@ -92,30 +92,30 @@ impl Schedule {
 
     /// Whether TinyKV writes are fast. This covers runs with and without delays. Such runs are
     /// several times as expensive, so the first two runs of each test are excluded.
-    const fn has_quick_writes(self) -> bool {
+    const fn has_fast_writes(self) -> bool {
         matches!(self.number % 8, 3 | 6)
     }
 
     /// The sandbox settings for this run.
     #[must_use]
     pub fn settings(self, program: &Program) -> Settings {
-        let seconds_max = match self.has_delays() {
-            _ if program.is_tinykv() => TEST_SECONDS_MAX_TINYKV,
-            true => TEST_SECONDS_MAX_DELAYED,
-            false => TEST_SECONDS_MAX,
+        let timeout_secs = match self.has_delays() {
+            _ if program.is_tinykv() => TINYKV_TEST_TIMEOUT_SECS,
+            true => DELAYED_TEST_TIMEOUT_SECS,
+            false => TEST_TIMEOUT_SECS,
         };
         let mut environment = Vec::new();
         if self.has_delays() {
             let all = match program.is_tinykv() {
-                true => &DISTURBANCES_TINYKV,
+                true => &TINYKV_DISTURBANCES,
                 false => &DISTURBANCES,
             };
-            let turn = (self.number / 2).wrapping_sub(1) as usize % all.len();
+            let index = (self.number / 2).wrapping_sub(1) as usize % all.len();
             let Disturbance {
                 delay_us,
                 pause_us,
                 late_us,
-            } = all[turn];
+            } = all[index];
             let mut set = |name: &str, value: u32| {
                 environment.push((name.to_owned(), value.to_string()));
             };
@@ -124,12 +124,12 @@ impl Schedule {
             set("RAFTKIT_LATE", late_us);
             set("RAFTKIT_SHUFFLE", SHUFFLE_PERCENT);
         }
-        if program.is_tinykv() && self.has_quick_writes() {
-            environment.push(("RAFTKIT_WRITE".to_owned(), QUICK_WRITE_US.to_string()));
+        if program.is_tinykv() && self.has_fast_writes() {
+            environment.push(("RAFTKIT_WRITE".to_owned(), FAST_WRITE_US.to_string()));
         }
         let test = program.tests.get(usize::from(self.test));
         let name = test.map_or("", String::as_str);
-        settings(self.number, name, seconds_max, environment)
+        settings(self.number, name, timeout_secs, environment)
     }
 
     /// Settings for taking over this run interactively. The run is identical until the takeover.
@@ -137,10 +137,10 @@ impl Schedule {
         let settings = self.settings(program);
         let mut arguments = settings.arguments;
         arguments.pop();
-        arguments.push(timeout(LIVE_SECONDS_MAX));
+        arguments.push(timeout_flag(LIVE_TIMEOUT_SECS));
         Settings {
             arguments,
-            time_max_ns: u64::MAX,
+            time_limit_ns: u64::MAX,
             ..settings
         }
     }
@@ -153,7 +153,7 @@ pub(crate) fn settings_without_test(seed: u32, servers: u32, delay_us: u32) -> S
         ("RAFTKIT_DELAY".to_owned(), delay_us.to_string()),
     ];
     Settings {
-        time_max_ns: u64::MAX,
+        time_limit_ns: u64::MAX,
         // No limit.
         ..settings(seed, LIVE_TEST, 0, environment)
     }
@@ -162,7 +162,7 @@ pub(crate) fn settings_without_test(seed: u32, servers: u32, delay_us: u32) -> S
 fn settings(
     seed: u32,
     test: &str,
-    seconds_max: u32,
+    timeout_secs: u32,
     disturbances: Vec<(String, String)>,
 ) -> Settings {
     let mut environment = vec![("PWD".to_owned(), "/src/raft".to_owned())];
@@ -173,23 +173,23 @@ fn settings(
             "raft.test".to_owned(),
             format!("-test.run=^{test}$"),
             "-test.v".to_owned(),
-            timeout(seconds_max),
+            timeout_flag(timeout_secs),
         ],
         environment,
-        time_max_ns: TIME_MAX_NS,
-        memory_max: MEMORY_MAX.into(),
+        time_limit_ns: MAX_RUN_TIME_NS,
+        memory_limit: MAX_MEMORY.into(),
     }
 }
 
-fn timeout(seconds_max: u32) -> String {
-    format!("-test.timeout={seconds_max}s")
+fn timeout_flag(timeout_secs: u32) -> String {
+    format!("-test.timeout={timeout_secs}s")
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn setting_of_tinykv(number: u32, wanted: &str) -> Option<u32> {
+    fn tinykv_setting(number: u32, wanted: &str) -> Option<u32> {
         let program = Program {
             course: "tinykv".to_owned(),
             ..Program::default()
@@ -201,15 +201,15 @@ mod tests {
 
     #[test]
     fn tinykv_round_trip_stays_below_election_timeout() {
-        let delays = (1..=20).filter_map(|number| setting_of_tinykv(number, "RAFTKIT_DELAY"));
+        let delays = (1..=20).filter_map(|number| tinykv_setting(number, "RAFTKIT_DELAY"));
         let slowest_us = 12 * delays.max().expect("some runs have delays");
         assert!(2 * slowest_us < 500_000);
     }
 
     #[test]
     fn first_tinykv_runs_are_cheap() {
-        let is_quick = |number: &u32| setting_of_tinykv(*number, "RAFTKIT_WRITE").is_some();
-        assert_eq!((1..=12).filter(is_quick).collect::<Vec<_>>(), [3, 6, 11]);
+        let is_fast = |number: &u32| tinykv_setting(*number, "RAFTKIT_WRITE").is_some();
+        assert_eq!((1..=12).filter(is_fast).collect::<Vec<_>>(), [3, 6, 11]);
     }
 
     #[test]

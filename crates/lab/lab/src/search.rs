@@ -8,11 +8,11 @@ use types::sorted::SortedSet;
 use crate::{Cause, Length, Program, RunResult, Schedule, Verdict};
 
 /// Number of runs planned initially. They take a few minutes on eight cores.
-const RUNS_FIRST: u32 = 600;
+const INITIAL_RUNS: u32 = 600;
 /// Number of extra runs per bug spent looking for a shorter schedule.
-const RUNS_SHORTER: u32 = 40;
+const SHORTENING_RUNS: u32 = 40;
 /// Maximum schedules recorded per bug and test.
-const SCHEDULES_MAX: usize = 100;
+const MAX_SCHEDULES: usize = 100;
 
 /// The results of one test.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
@@ -24,14 +24,15 @@ pub struct TestCount {
     /// Runs in which the test passed although an invariant was violated.
     pub broken: u32,
     /// Inconclusive runs: the test was skipped, or failed only under injected delays.
-    pub unclear: u32,
+    #[serde(rename = "unclear")]
+    pub inconclusive: u32,
 }
 
 impl TestCount {
     /// Total number of runs.
     #[must_use]
     pub const fn runs(self) -> u32 {
-        self.passed + self.failed + self.broken + self.unclear
+        self.passed + self.failed + self.broken + self.inconclusive
     }
 }
 
@@ -71,7 +72,8 @@ pub struct Progress {
     /// Planned runs, including finished ones.
     pub planned: u32,
     /// Number of runs that failed in an earlier build and have not been rerun yet.
-    pub again: u32,
+    #[serde(rename = "again")]
+    pub pending_reruns: u32,
     /// Runs that failed in an earlier build and pass in this one.
     pub fixed: Vec<Schedule>,
     /// Whether the planned runs are done and the search is looking for shorter schedules.
@@ -93,7 +95,7 @@ pub struct Progress {
 #[derive(Debug, Default)]
 struct Test {
     /// Tiebreaker among tests with equal run time. The lowest value runs first.
-    turn: usize,
+    priority: usize,
     /// Position in the test's regular sequence of schedules.
     count: u32,
     /// Number of runs in progress.
@@ -108,11 +110,11 @@ struct Test {
 pub struct Search {
     tests: Vec<Test>,
     /// Runs to execute first, initially those that failed in an earlier build.
-    again: VecDeque<Schedule>,
+    queue: VecDeque<Schedule>,
     /// Runs that failed in an earlier build. The regular sequence skips them.
-    out_of_turn: SortedSet<Schedule>,
-    /// The subset of `out_of_turn` that has not finished.
-    awaited: SortedSet<Schedule>,
+    reruns: SortedSet<Schedule>,
+    /// The subset of `reruns` that has not finished.
+    unfinished_reruns: SortedSet<Schedule>,
     /// Bugs, identified by their first run, for which shorter schedules were planned.
     shortened: SortedSet<Schedule>,
     progress: Progress,
@@ -121,11 +123,11 @@ pub struct Search {
 /// Priority of a test's first run (lowest first). One pass over TinyKV's tests takes minutes, and
 /// only the last ones cover splits and membership changes. Short tests therefore run first, and the
 /// rest follow from both ends toward the middle.
-fn first_turn(program: &Program, nth: usize) -> usize {
-    const SHORT: [&str; 3] = ["TestOne", "TestTransferLeader", "TestBasicConfChange"];
+fn initial_priority(program: &Program, nth: usize) -> usize {
+    const SHORT_TESTS: [&str; 3] = ["TestOne", "TestTransferLeader", "TestBasicConfChange"];
     if !program.is_tinykv() {
         nth
-    } else if SHORT
+    } else if SHORT_TESTS
         .iter()
         .any(|name| program.tests[nth].starts_with(name))
     {
@@ -143,43 +145,43 @@ impl Search {
         let count = program.tests.len();
         let tests: Vec<Test> = (0..count)
             .map(|nth| Test {
-                turn: first_turn(program, nth),
+                priority: initial_priority(program, nth),
                 ..Test::default()
             })
             .collect();
-        let mut again = VecDeque::new();
+        let mut queue = VecDeque::new();
         if let Some((before, search)) = earlier {
-            let place = |test: u16| {
+            let index = |test: u16| {
                 let name = before.tests.get(usize::from(test))?;
-                let place = program.tests.iter().position(|one| one == name)?;
-                u16::try_from(place).ok()
+                let index = program.tests.iter().position(|other| other == name)?;
+                u16::try_from(index).ok()
             };
             // The first schedule of each bug and test, then the second ones.
-            let shown = search.progress.bugs.iter().flat_map(|bug| &bug.tests);
-            for nth in 0..SCHEDULES_MAX {
-                for bug in shown.clone() {
+            let bug_tests = search.progress.bugs.iter().flat_map(|bug| &bug.tests);
+            for nth in 0..MAX_SCHEDULES {
+                for bug in bug_tests.clone() {
                     if let Some(&number) = bug.schedules.get(nth)
-                        && let Some(test) = place(bug.test)
-                        && !again.contains(&Schedule { test, number })
+                        && let Some(test) = index(bug.test)
+                        && !queue.contains(&Schedule { test, number })
                     {
-                        again.push_back(Schedule { test, number });
+                        queue.push_back(Schedule { test, number });
                     }
                 }
             }
         }
         let progress = Progress {
-            planned: RUNS_FIRST,
-            again: u32::try_from(again.len()).unwrap_or(u32::MAX),
+            planned: INITIAL_RUNS,
+            pending_reruns: u32::try_from(queue.len()).unwrap_or(u32::MAX),
             tests: vec![TestCount::default(); tests.len()],
             added: program.added_test(),
             ..Progress::default()
         };
         Self {
             tests,
-            out_of_turn: again.iter().copied().collect(),
-            awaited: again.iter().copied().collect(),
+            reruns: queue.iter().copied().collect(),
+            unfinished_reruns: queue.iter().copied().collect(),
             shortened: SortedSet::new(),
-            again,
+            queue,
             progress,
         }
     }
@@ -204,22 +206,22 @@ impl Search {
     /// Once all planned runs are done, plans extra runs that may expose each bug sooner or with
     /// fewer faults. They use the test with the shortest schedule so far. Returns whether any runs
     /// were added.
-    pub fn plan_shorter(&mut self) -> bool {
+    pub fn plan_shorter_runs(&mut self) -> bool {
         if self.progress.runs < self.progress.planned {
             return false;
         }
         let bugs = self.progress.bugs.iter();
         let new = bugs.filter(|bug| !self.shortened.contains(&bug.first));
         // A hanging run blocks a worker for 30 seconds and produces no trace.
-        let new = new.filter(|bug| bug.cause != Cause::Hangs);
+        let new = new.filter(|bug| bug.cause != Cause::Hang);
         let new: Vec<_> = new.map(|bug| (bug.first, bug.shortest.1.test)).collect();
         for (first, test) in &new {
             self.shortened.insert(*first);
-            for _ in 0..RUNS_SHORTER {
-                let schedule = self.next_of(*test);
-                self.again.push_back(schedule);
+            for _ in 0..SHORTENING_RUNS {
+                let schedule = self.next_schedule(*test);
+                self.queue.push_back(schedule);
             }
-            self.progress.planned = self.progress.planned.saturating_add(RUNS_SHORTER);
+            self.progress.planned = self.progress.planned.saturating_add(SHORTENING_RUNS);
         }
         self.progress.is_shortening = !new.is_empty();
         self.progress.is_shortening
@@ -231,40 +233,40 @@ impl Search {
         if self.progress.runs + running >= self.progress.planned {
             return None;
         }
-        let schedule = self.again.pop_front().or_else(|| self.fair())?;
+        let schedule = self.queue.pop_front().or_else(|| self.next_fair_run())?;
         self.tests[usize::from(schedule.test)].running += 1;
         Some(schedule)
     }
 
     /// The next schedule of the test with the least run time so far.
-    fn fair(&mut self) -> Option<Schedule> {
+    fn next_fair_run(&mut self) -> Option<Schedule> {
         let counts = &self.progress.tests;
         let cost = |(nth, test): &(usize, &Test)| {
             let runs = u64::from(counts[*nth].runs());
-            let usual = test.spent_ms / runs.max(1);
+            let average_ms = test.spent_ms / runs.max(1);
             // One of the first two schedules has no delays, so the second one usually decides.
             let is_undecided = test.count == 1 && counts[*nth].verdict() == Verdict::Inconclusive;
             let is_later = test.count > 0 && !is_undecided;
             (
                 is_later,
-                test.spent_ms + u64::from(test.running) * usual,
-                test.turn,
+                test.spent_ms + u64::from(test.running) * average_ms,
+                test.priority,
             )
         };
         let tests = self.tests.iter().enumerate();
-        let due = tests.filter(|(nth, _)| self.progress.is_due(*nth));
-        let (nth, _) = due.min_by_key(cost)?;
-        Some(self.next_of(u16::try_from(nth).ok()?))
+        let eligible = tests.filter(|(nth, _)| self.progress.is_eligible(*nth));
+        let (nth, _) = eligible.min_by_key(cost)?;
+        Some(self.next_schedule(u16::try_from(nth).ok()?))
     }
 
     /// The next schedule of a test.
-    fn next_of(&mut self, test: u16) -> Schedule {
+    fn next_schedule(&mut self, test: u16) -> Schedule {
         let nth = usize::from(test);
         loop {
-            let number = number_of(nth, self.tests[nth].count);
+            let number = schedule_number(nth, self.tests[nth].count);
             self.tests[nth].count += 1;
             let schedule = Schedule { test, number };
-            if !self.out_of_turn.contains(&schedule) {
+            if !self.reruns.contains(&schedule) {
                 return schedule;
             }
         }
@@ -274,42 +276,42 @@ impl Search {
     pub fn requeue(&mut self, schedule: Schedule) {
         if let Some(test) = self.tests.get_mut(usize::from(schedule.test)) {
             test.running = test.running.saturating_sub(1);
-            self.again.push_front(schedule);
+            self.queue.push_front(schedule);
         }
     }
 
     /// Records a result. `real_ms` is the wall-clock duration of the run.
-    pub fn take(&mut self, result: RunResult, real_ms: u64) {
-        let Schedule { test: place, .. } = result.schedule;
-        let Some(test) = self.tests.get_mut(usize::from(place)) else {
+    pub fn record(&mut self, result: RunResult, real_ms: u64) {
+        let Schedule { test: index, .. } = result.schedule;
+        let Some(test) = self.tests.get_mut(usize::from(index)) else {
             return;
         };
         test.running = test.running.saturating_sub(1);
         test.spent_ms += real_ms;
         let progress = &mut self.progress;
         progress.runs += 1;
-        if self.awaited.remove(&result.schedule) {
-            progress.again -= 1;
+        if self.unfinished_reruns.remove(&result.schedule) {
+            progress.pending_reruns -= 1;
             let has_passed = result.verdict() == Verdict::Passed;
             progress.fixed.extend(has_passed.then_some(result.schedule));
         }
         progress.virtual_ms += result.virtual_ms;
         progress.spent_ms += real_ms;
-        let count = &mut progress.tests[usize::from(place)];
+        let count = &mut progress.tests[usize::from(index)];
         match (&result.cause, result.has_passed) {
             (None, true) => count.passed += 1,
-            (None, false) => count.unclear += 1,
+            (None, false) => count.inconclusive += 1,
             (Some(_), true) => count.broken += 1,
             (Some(_), false) => count.failed += 1,
         }
-        progress.add(result);
+        progress.record_failure(result);
     }
 }
 
 /// The number of a test's next schedule after `count` earlier ones. Odd numbers have no delays.
 /// Half of the tests start with an even number, so the first minute covers both kinds even if some
 /// tests are slow.
-const fn number_of(test: usize, count: u32) -> u32 {
+const fn schedule_number(test: usize, count: u32) -> u32 {
     match test.is_multiple_of(2) {
         true => count + 1,
         false => (count ^ 1) + 1,
@@ -318,7 +320,7 @@ const fn number_of(test: usize, count: u32) -> u32 {
 
 impl Progress {
     /// Whether a test may run. The test added by the kit waits until all others pass.
-    fn is_due(&self, test: usize) -> bool {
+    fn is_eligible(&self, test: usize) -> bool {
         let added = self.added.map(usize::from);
         let others = self.tests.iter().enumerate();
         let mut others = others.filter(|(nth, _)| Some(*nth) != added);
@@ -326,8 +328,8 @@ impl Progress {
     }
 
     /// Attributes a failed run to its bug.
-    fn add(&mut self, result: RunResult) {
-        let (Some(cause), of) = (result.cause, result.schedule) else {
+    fn record_failure(&mut self, result: RunResult) {
+        let (Some(cause), schedule) = (result.cause, result.schedule) else {
             return;
         };
         let known = self
@@ -340,8 +342,8 @@ impl Progress {
             let bug = Bug {
                 cause,
                 reason: None,
-                first: of,
-                shortest: (result.length, of),
+                first: schedule,
+                shortest: (result.length, schedule),
                 tests: Vec::new(),
             };
             self.bugs.insert(nth, bug);
@@ -350,24 +352,24 @@ impl Progress {
         let bug = &mut self.bugs[nth];
         bug.reason = bug.reason.take().or(result.reason);
         if result.length < bug.shortest.0 {
-            bug.shortest = (result.length, of);
+            bug.shortest = (result.length, schedule);
         }
-        let test = match bug.tests.iter().position(|test| test.test == of.test) {
+        let test = match bug.tests.iter().position(|test| test.test == schedule.test) {
             Some(nth) => &mut bug.tests[nth],
             None => {
                 bug.tests.push(BugTest {
-                    test: of.test,
+                    test: schedule.test,
                     runs: 0,
                     passed: 0,
                     schedules: Vec::new(),
                 });
-                bug.tests.last_mut().expect("it was just added")
+                bug.tests.last_mut().expect("just pushed")
             }
         };
         test.runs += 1;
         test.passed += u32::from(result.has_passed);
-        if test.schedules.len() < SCHEDULES_MAX {
-            test.schedules.push(of.number);
+        if test.schedules.len() < MAX_SCHEDULES {
+            test.schedules.push(schedule.number);
         }
     }
 }
@@ -392,7 +394,7 @@ mod tests {
         }
     }
 
-    fn panics(message: &str) -> Cause {
+    fn panic_cause(message: &str) -> Cause {
         Cause::Crash(Crash::Panic {
             message: message.to_owned(),
             code: None,
@@ -401,12 +403,12 @@ mod tests {
 
     /// Executes `count` runs, with durations given by `ms`.
     fn run(search: &mut Search, count: u32, ms: impl Fn(Schedule) -> u64) -> Vec<Schedule> {
-        let one = |_| {
-            let schedule = search.next_run().expect("more is planned");
-            search.take(result(schedule, None), ms(schedule));
+        let run_one = |_| {
+            let schedule = search.next_run().expect("a run should be planned");
+            search.record(result(schedule, None), ms(schedule));
             schedule
         };
-        (0..count).map(one).collect()
+        (0..count).map(run_one).collect()
     }
 
     #[test]
@@ -434,9 +436,9 @@ mod tests {
         assert_eq!(order, [0, 1, 2, 0, 1, 2]);
         let mut search = Search::new(&program(&tests), None);
         for _ in 0..6 {
-            let schedule = search.next_run().expect("planned");
+            let schedule = search.next_run().expect("a run should be planned");
             assert_ne!(schedule.test, 2);
-            search.take(result(schedule, Some(panics("x"))), 10);
+            search.record(result(schedule, Some(panic_cause("x"))), 10);
         }
     }
 
@@ -475,14 +477,14 @@ mod tests {
     #[test]
     fn search_stops_at_plan_and_can_be_extended() {
         let mut search = Search::new(&program(&["A"]), None);
-        run(&mut search, RUNS_FIRST, |_| 1);
+        run(&mut search, INITIAL_RUNS, |_| 1);
         assert_eq!(search.next_run(), None);
         search.extend(2);
         run(&mut search, 2, |_| 1);
         assert_eq!(search.next_run(), None);
         assert_eq!(
             search.progress().virtual_ms,
-            u64::from(RUNS_FIRST + 2) * 1_000
+            u64::from(INITIAL_RUNS + 2) * 1_000
         );
     }
 
@@ -490,17 +492,20 @@ mod tests {
     fn runs_with_same_cause_are_grouped() {
         let mut search = Search::new(&program(&["A", "B"]), None);
         for _ in 0..8 {
-            let schedule = search.next_run().expect("planned");
+            let schedule = search.next_run().expect("a run should be planned");
             let cause = match (schedule.test, schedule.number) {
                 (0, 1) => Some(Cause::Failed),
-                (_, 2..) => Some(panics("index out of range")),
+                (_, 2..) => Some(panic_cause("index out of range")),
                 _ => None,
             };
-            search.take(result(schedule, cause), 10);
+            search.record(result(schedule, cause), 10);
         }
         let bugs = &search.progress().bugs;
         assert_eq!(bugs.len(), 2);
-        assert!(matches!(bugs[0].cause, Cause::Crash(_)), "it says more");
+        assert!(
+            matches!(bugs[0].cause, Cause::Crash(_)),
+            "crashes should rank first"
+        );
         assert_eq!(bugs[0].tests.len(), 2);
         assert_eq!(bugs[0].tests[0].schedules, [2, 4, 3]);
     }
@@ -511,23 +516,23 @@ mod tests {
         search.plan(4);
         let run_all = |search: &mut Search| {
             while let Some(schedule) = search.next_run() {
-                assert!(!search.plan_shorter(), "a run is under way");
+                assert!(!search.plan_shorter_runs(), "a run is still in progress");
                 let (faults, ms) = match (schedule.test, schedule.number) {
                     (0, _) => (2, 10),
                     (_, 17) => (1, 400),
                     _ => (1, 900),
                 };
-                let mut result = result(schedule, Some(panics("x")));
+                let mut result = result(schedule, Some(panic_cause("x")));
                 result.length = Length { faults, ms };
-                search.take(result, 10);
+                search.record(result, 10);
             }
             search.progress().bugs[0].shortest.1
         };
         assert_eq!(run_all(&mut search), Schedule { test: 1, number: 2 });
-        assert!(search.plan_shorter() && search.progress().is_shortening);
+        assert!(search.plan_shorter_runs() && search.progress().is_shortening);
         let shortest = run_all(&mut search);
         assert_eq!((shortest.test, shortest.number), (1, 17));
-        assert!(!search.plan_shorter() && !search.progress().is_shortening);
+        assert!(!search.plan_shorter_runs() && !search.progress().is_shortening);
     }
 
     #[test]
@@ -535,19 +540,19 @@ mod tests {
         let old = program(&["A", "B"]);
         let mut search = Search::new(&old, None);
         for _ in 0..8 {
-            let schedule = search.next_run().expect("planned");
+            let schedule = search.next_run().expect("a run should be planned");
             let fails = schedule == Schedule { test: 1, number: 3 };
-            search.take(result(schedule, fails.then(|| panics("x"))), 10);
+            search.record(result(schedule, fails.then(|| panic_cause("x"))), 10);
         }
         let new = program(&["B", "C"]);
         let mut next = Search::new(&new, Some((&old, &search)));
-        assert_eq!(next.progress().again, 1);
+        assert_eq!(next.progress().pending_reruns, 1);
         let runs = run(&mut next, 6, |_| 10);
-        assert_eq!(next.progress().again, 0);
+        assert_eq!(next.progress().pending_reruns, 0);
         assert_eq!(next.progress().fixed, runs[..1]);
         assert_eq!(runs[0], Schedule { test: 0, number: 3 });
-        let again = runs.iter().filter(|run| **run == runs[0]);
-        assert_eq!(again.count(), 1);
+        let repeats = runs.iter().filter(|run| **run == runs[0]);
+        assert_eq!(repeats.count(), 1);
     }
 
     fn inconclusive(schedule: Schedule) -> RunResult {
@@ -561,9 +566,9 @@ mod tests {
     fn power_test_waits_while_a_test_is_inconclusive() {
         let mut search = Search::new(&program(&["TestBasic2B", "TestPowerFails"]), None);
         for _ in 0..4 {
-            let schedule = search.next_run().expect("planned");
+            let schedule = search.next_run().expect("a run should be planned");
             assert_eq!(schedule.test, 0);
-            search.take(inconclusive(schedule), 10);
+            search.record(inconclusive(schedule), 10);
         }
     }
 
@@ -571,8 +576,8 @@ mod tests {
     fn inconclusive_test_reruns_without_delays_next() {
         let mut search = Search::new(&program(&["A", "B"]), None);
         run(&mut search, 1, |_| 1);
-        let delayed = search.next_run().expect("planned");
-        search.take(inconclusive(delayed), 1_000);
+        let delayed = search.next_run().expect("a run should be planned");
+        search.record(inconclusive(delayed), 1_000);
         let runs = run(&mut search, 2, |_| 1);
         assert_eq!(runs[0], Schedule { test: 1, number: 1 });
         assert_eq!(runs[1].test, 0);

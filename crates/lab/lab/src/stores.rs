@@ -25,9 +25,9 @@ pub struct Operation {
     /// The action on the stage.
     pub action: Action,
     /// Start time in virtual microseconds.
-    pub begun_us: u64,
+    pub started_us: u64,
     /// The time and target store of each request sent.
-    pub sendings: Vec<(u64, u32)>,
+    pub attempts: Vec<(u64, u32)>,
     /// `None` while the operation is pending.
     pub end: Option<OperationEnd>,
 }
@@ -49,18 +49,18 @@ pub struct OperationEnd {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct StoreHistory {
     /// In chronological order. Empty unless this is a TinyKV run.
-    pub lives: Vec<StatusChange>,
+    pub status_changes: Vec<StatusChange>,
     /// Ordered by start time.
     pub operations: Vec<Operation>,
 }
 
 impl StoreHistory {
     /// Applies the next event of a run.
-    pub fn take(&mut self, timed: &Timed<'_>) {
+    pub fn apply(&mut self, timed: &Timed<'_>) {
         let us = timed.us;
         match timed.line {
             Line::StoreStatus { store, is_up } => {
-                self.lives.push(StatusChange { us, store, is_up });
+                self.status_changes.push(StatusChange { us, store, is_up });
             }
             Line::Operation { number, ref step } if number > 0 => self.step(number - 1, us, step),
             _ => {}
@@ -71,15 +71,15 @@ impl StoreHistory {
         let is_next = nth == self.operations.len();
         match (step, self.operations.get_mut(nth)) {
             (OperationStep::Begin(order), _) if is_next => {
-                let begun = operation::action(order).map(|action| Operation {
+                let started = operation::decode(order).map(|action| Operation {
                     action,
-                    begun_us: us,
-                    sendings: Vec::new(),
+                    started_us: us,
+                    attempts: Vec::new(),
                     end: None,
                 });
-                self.operations.extend(begun);
+                self.operations.extend(started);
             }
-            (OperationStep::Sent(store), Some(operation)) => operation.sendings.push((us, *store)),
+            (OperationStep::Sent(store), Some(operation)) => operation.attempts.push((us, *store)),
             (
                 OperationStep::End {
                     outcome,
@@ -92,7 +92,7 @@ impl StoreHistory {
                     us,
                     outcome: *outcome,
                     error: String::from_utf8_lossy(&from_hex(error)).into_owned(),
-                    rows: rows.iter().filter_map(DiskRow::of).collect(),
+                    rows: rows.iter().filter_map(DiskRow::from_row).collect(),
                 });
             }
             _ => {}
@@ -102,7 +102,7 @@ impl StoreHistory {
     /// Whether a store is running at time `us`, or `None` until its first start has completed.
     #[must_use]
     pub fn is_up(&self, store: u32, us: u64) -> Option<bool> {
-        let mut past = self.lives.iter().rev();
+        let mut past = self.status_changes.iter().rev();
         let last = past.find(|change| change.store == store && change.us <= us);
         last.map(|change| change.is_up)
     }
@@ -110,7 +110,11 @@ impl StoreHistory {
     /// IDs of the stores that have started in this run, in ascending order.
     #[must_use]
     pub fn stores(&self) -> Vec<u32> {
-        let mut stores: Vec<u32> = self.lives.iter().map(|change| change.store).collect();
+        let mut stores: Vec<u32> = self
+            .status_changes
+            .iter()
+            .map(|change| change.store)
+            .collect();
         stores.sort_unstable();
         stores.dedup();
         stores
@@ -132,18 +136,18 @@ mod tests {
     #[test]
     fn operation_records_requests_and_response() {
         let mut history = StoreHistory::default();
-        trace::events(RUN.as_bytes()).for_each(|timed| history.take(&timed));
+        trace::events(RUN.as_bytes()).for_each(|timed| history.apply(&timed));
         let [get, transfer] = &history.operations[..] else {
             panic!("{history:?}");
         };
-        let end = get.end.as_ref().expect("an answer");
-        assert_eq!((get.begun_us, &get.sendings[..]), (5, &[(6, 2)][..]));
+        let end = get.end.as_ref().expect("operation should have ended");
+        assert_eq!((get.started_us, &get.attempts[..]), (5, &[(6, 2)][..]));
         assert_eq!(
             (end.outcome, &*end.rows[0].value),
             (Outcome::Done, &b"v"[..])
         );
         assert_eq!(transfer.end, None);
-        let lives = [0, 8, 9].map(|us| history.is_up(2, us));
-        assert_eq!(lives, [None, Some(true), Some(false)]);
+        let status_changes = [0, 8, 9].map(|us| history.is_up(2, us));
+        assert_eq!(status_changes, [None, Some(true), Some(false)]);
     }
 }

@@ -22,7 +22,7 @@ pub enum Verdict {
 impl Verdict {
     /// The verdict of a group. An empty group has not run.
     #[must_use]
-    pub fn of_all(verdicts: impl IntoIterator<Item = Self>) -> Self {
+    pub fn combine(verdicts: impl IntoIterator<Item = Self>) -> Self {
         verdicts.into_iter().max().unwrap_or(Self::NotRun)
     }
 }
@@ -43,7 +43,7 @@ impl TestCount {
     /// The verdict over all finished runs of the test.
     #[must_use]
     pub const fn verdict(self) -> Verdict {
-        match (self.failed + self.broken, self.passed, self.unclear) {
+        match (self.failed + self.broken, self.passed, self.inconclusive) {
             (1.., _, _) => Verdict::Failed,
             (0, 1.., _) => Verdict::Passed,
             (0, 0, 1..) => Verdict::Inconclusive,
@@ -56,7 +56,7 @@ impl Progress {
     /// The verdict over all tests.
     #[must_use]
     pub fn verdict(&self) -> Verdict {
-        Verdict::of_all(self.tests.iter().map(|test| test.verdict()))
+        Verdict::combine(self.tests.iter().map(|test| test.verdict()))
     }
 
     /// The number of tests with this verdict.
@@ -73,7 +73,7 @@ mod tests {
 
     #[test]
     fn test_passes_only_with_a_passing_run() {
-        for ((passed, failed, broken, unclear), verdict) in [
+        for ((passed, failed, broken, inconclusive), verdict) in [
             ((0, 0, 0, 0), NotRun),
             ((0, 0, 0, 3), Inconclusive),
             ((1, 0, 0, 3), Passed),
@@ -84,7 +84,7 @@ mod tests {
                 passed,
                 failed,
                 broken,
-                unclear,
+                inconclusive,
             };
             assert_eq!(count.verdict(), verdict, "{count:?}");
         }
@@ -92,10 +92,10 @@ mod tests {
 
     #[test]
     fn group_passes_only_if_every_test_passes() {
-        assert_eq!(Verdict::of_all([]), NotRun);
-        assert_eq!(Verdict::of_all([Passed, Passed]), Passed);
-        assert_eq!(Verdict::of_all([Passed, NotRun]), NotRun);
-        assert_eq!(Verdict::of_all([Inconclusive, NotRun]), Inconclusive);
-        assert_eq!(Verdict::of_all([Inconclusive, Failed]), Failed);
+        assert_eq!(Verdict::combine([]), NotRun);
+        assert_eq!(Verdict::combine([Passed, Passed]), Passed);
+        assert_eq!(Verdict::combine([Passed, NotRun]), NotRun);
+        assert_eq!(Verdict::combine([Inconclusive, NotRun]), Inconclusive);
+        assert_eq!(Verdict::combine([Inconclusive, Failed]), Failed);
     }
 }

@@ -8,7 +8,7 @@ use i18n::Lang;
 use log_check::LogCheck;
 
 /// The size of each log in bytes.
-const SIZE: usize = 100_000_000;
+const LOG_BYTES: usize = 100_000_000;
 
 /// Generates state lines for three servers that never disagree.
 fn state_line(nth: usize) -> String {
@@ -28,9 +28,9 @@ fn debug_output(nth: usize) -> String {
 }
 
 fn measure(name: &str, line: fn(usize) -> String) {
-    let mut log = String::with_capacity(SIZE + 200);
+    let mut log = String::with_capacity(LOG_BYTES + 200);
     for nth in 0.. {
-        if log.len() >= SIZE {
+        if log.len() >= LOG_BYTES {
             break;
         }
         log += &line(nth);
@@ -43,11 +43,11 @@ fn measure(name: &str, line: fn(usize) -> String) {
     }
     check.finish_file();
     let report = check.report(&mut |_| Vec::new());
-    let took = start.elapsed();
+    let elapsed = start.elapsed();
     println!(
         "{name}: 100 MB in {} ms: {}",
-        took.as_millis(),
-        log_check::locale(Lang::En).say(&report.headline)
+        elapsed.as_millis(),
+        log_check::locale(Lang::En).translate(&report.headline)
     );
 }
 

@@ -6,7 +6,7 @@
 use crate::claim::{Claim, Source};
 
 /// Parses a Raft library message. Returns `None` if the line has nothing to check.
-pub(crate) fn read(text: &[u8]) -> Option<Claim<'_>> {
+pub(crate) fn parse_library_line(text: &[u8]) -> Option<Claim<'_>> {
     let line = Line::new(text)?;
     if let Some((before, after)) = line.text.split_once("became ") {
         let (role, after) = after.split_once(" at term ")?;
@@ -16,7 +16,7 @@ pub(crate) fn read(text: &[u8]) -> Option<Claim<'_>> {
             _ => return None,
         };
         let term = Some(first_number(after)?);
-        return line.claim(
+        return line.attribute(
             last_word(before),
             Claim {
                 leads,
@@ -34,9 +34,9 @@ pub(crate) fn read(text: &[u8]) -> Option<Claim<'_>> {
             last: value("lastindex: "),
             ..Claim::default()
         };
-        return line.claim(first_word(after.trim_start()), start);
+        return line.attribute(first_word(after.trim_start()), start);
     }
-    line.vote()
+    line.parse_vote()
 }
 
 /// A log line and the peer context added by the logger.
@@ -70,7 +70,7 @@ impl<'a> Line<'a> {
 
     /// Attributes `claim` to the peer named by the logger, or else to `server`. Rejects short names
     /// without a group, because students' debug output uses similar wording.
-    fn claim(&self, server: &'a str, claim: Claim<'a>) -> Option<Claim<'a>> {
+    fn attribute(&self, server: &'a str, claim: Claim<'a>) -> Option<Claim<'a>> {
         let server = self.peer.unwrap_or(server);
         let is_core = self.peer.is_some() || !self.group.is_empty() || server.len() >= 8;
         let is_id = !server.is_empty() && server.bytes().all(|byte| byte.is_ascii_hexdigit());
@@ -84,7 +84,7 @@ impl<'a> Line<'a> {
 
     /// Parses a vote. Pre-votes are ignored because they are not binding. Example:
     /// `A [logterm: 1, index: 3, vote: 0] cast MsgVote for B [logterm: 1, index: 3] at term 2`
-    fn vote(&self) -> Option<Claim<'a>> {
+    fn parse_vote(&self) -> Option<Claim<'a>> {
         let (before, own) = self.text.split_once("[logterm: ")?;
         let (own, after) = own.split_once("] ")?;
         let after = after
@@ -109,25 +109,25 @@ impl<'a> Line<'a> {
             compared: end(own).zip(end(theirs)).map(|(own, theirs)| [own, theirs]),
             ..Claim::default()
         };
-        self.claim(last_word(before), vote)
+        self.attribute(last_word(before), vote)
     }
 }
 
 fn first_word(text: &str) -> &str {
-    let end = text.find(|sign: char| !sign.is_alphanumeric() && sign != '-' && sign != '_');
+    let end = text.find(|ch: char| !ch.is_alphanumeric() && ch != '-' && ch != '_');
     &text[..end.unwrap_or(text.len())]
 }
 
 fn last_word(text: &str) -> &str {
     let text = text.trim_end();
-    let start = text.rfind(|sign: char| !sign.is_ascii_alphanumeric());
+    let start = text.rfind(|ch: char| !ch.is_ascii_alphanumeric());
     &text[start.map_or(0, |at| {
         at + text[at..].chars().next().map_or(1, char::len_utf8)
     })..]
 }
 
 fn first_number(text: &str) -> Option<u64> {
-    let end = text.find(|sign: char| !sign.is_ascii_digit());
+    let end = text.find(|ch: char| !ch.is_ascii_digit());
     text[..end.unwrap_or(text.len())].parse().ok()
 }
 
@@ -136,24 +136,24 @@ mod tests {
     use super::*;
 
     /// Server, group, term, leader flag and vote.
-    type Told = (String, String, Option<u64>, Option<bool>, Option<String>);
+    type Summary = (String, String, Option<u64>, Option<bool>, Option<String>);
 
-    fn told(text: &str) -> Option<Told> {
-        let words = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-        let claim = read(text.as_bytes())?;
-        let (server, group) = (words(claim.server), words(claim.group));
+    fn parse_summary(text: &str) -> Option<Summary> {
+        let to_string = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
+        let claim = parse_library_line(text.as_bytes())?;
+        let (server, group) = (to_string(claim.server), to_string(claim.group));
         Some((
             server,
             group,
             claim.term,
             claim.leads,
-            claim.vote.map(words),
+            claim.vote.map(to_string),
         ))
     }
 
     #[test]
     fn parses_etcd_and_tikv_role_changes() {
-        let etcd = told("2026-01-05 raft: 8a1f00000000000c became leader at term 6");
+        let etcd = parse_summary("2026-01-05 raft: 8a1f00000000000c became leader at term 6");
         let own = (
             "8a1f00000000000c".to_owned(),
             String::new(),
@@ -164,35 +164,40 @@ mod tests {
         assert_eq!(etcd, Some(own));
         let tikv = "[INFO] [\"became leader at term 6\"] [term=6] [raft_id=49] [region_id=48]";
         let own = ("49".to_owned(), "48".to_owned(), Some(6), Some(true), None);
-        assert_eq!(told(tikv), Some(own));
+        assert_eq!(parse_summary(tikv), Some(own));
     }
 
     #[test]
     fn parses_region_and_peer_from_tinykv_tag() {
         let line = "2026/01/05 peer.go:90: [info] [region 1] 2 became leader at term 6";
         let own = ("2".to_owned(), "1".to_owned(), Some(6), Some(true), None);
-        assert_eq!(told(line), Some(own));
+        assert_eq!(parse_summary(line), Some(own));
     }
 
     #[test]
     fn parses_votes_and_ignores_pre_votes() {
         let line = "8a1f00000000000c [logterm: 3, index: 90, vote: 0] cast MsgVote for \
             9b2e00000000000d [logterm: 3, index: 89] at term 4";
-        let claim = read(line.as_bytes()).expect("a vote");
+        let claim = parse_library_line(line.as_bytes()).expect("vote should parse");
         assert_eq!(claim.vote, Some(b"9b2e00000000000d".as_slice()));
         assert_eq!(claim.compared, Some([(3, 90), (3, 89)]));
-        assert!(read(line.replace("MsgVote", "MsgPreVote").as_bytes()).is_none());
+        assert!(parse_library_line(line.replace("MsgVote", "MsgPreVote").as_bytes()).is_none());
         let tikv = "[\"[logterm: 6, index: 10, vote: 0] cast vote for 13 [logterm: 6, index: 10] \
             at term 7\"] [\"msg type\"=MsgRequestVote] [term=7] [raft_id=12] [region_id=10]";
-        assert_eq!(told(tikv).expect("a vote").4, Some("13".to_owned()));
-        assert!(read(tikv.replace("RequestVote", "RequestPreVote").as_bytes()).is_none());
+        assert_eq!(
+            parse_summary(tikv).expect("vote should parse").4,
+            Some("13".to_owned())
+        );
+        assert!(
+            parse_library_line(tikv.replace("RequestVote", "RequestPreVote").as_bytes()).is_none()
+        );
     }
 
     #[test]
     fn start_line_reports_persisted_state() {
         let line = "raft: newRaft 8a1f00000000000c [peers: [], term: 5, commit: 7, applied: 0, \
             lastindex: 9, lastterm: 5]";
-        let claim = read(line.as_bytes()).expect("a start");
+        let claim = parse_library_line(line.as_bytes()).expect("start line should parse");
         assert!(claim.starts);
         assert_eq!(
             (claim.term, claim.commit, claim.last),
@@ -202,7 +207,8 @@ mod tests {
 
     #[test]
     fn ignores_unrelated_lines() {
-        assert!(read(b"s1 became leader at term 3").is_none());
-        assert!(read(b"raft.node: 8a1f00000000000c elected leader 9b at term 3").is_none());
+        assert!(parse_library_line(b"s1 became leader at term 3").is_none());
+        let line = b"raft.node: 8a1f00000000000c elected leader 9b at term 3";
+        assert!(parse_library_line(line).is_none());
     }
 }

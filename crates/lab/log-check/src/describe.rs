@@ -2,7 +2,7 @@
 
 use i18n::{Lang, Locale, Message};
 
-use crate::finding::Broken;
+use crate::finding::Anomaly;
 
 /// Builds a [`Message`]: `message!("key", term, to = name(to))` sets `$term` and `$to`.
 macro_rules! message {
@@ -19,10 +19,10 @@ pub(crate) use message;
 pub fn locale(lang: Lang) -> Locale {
     let en = include_str!("../../../../www/locales/checker.en.ftl");
     let zh = include_str!("../../../../www/locales/checker.zh-CN.ftl");
-    Locale::read(lang, lang.pick(en, zh))
+    Locale::parse(lang, lang.pick(en, zh))
 }
 
-impl Broken {
+impl Anomaly {
     /// Describes this violation. The caller adds the two servers as `$server` and `$other`.
     #[rustfmt::skip]
     pub(crate) fn title(self, name: impl Fn(usize) -> String) -> Message {
@@ -52,8 +52,8 @@ impl Broken {
                 message!("rule-others-lost", index, by = name(by)),
             Self::OldTermCommitted { term, index, of } =>
                 message!("rule-commit-in-old-term", term, index, of),
-            Self::TermFell { from, to } => message!("rule-term-decreased", from, to),
-            Self::CommitFell { from, to } => message!("rule-commit-decreased", from, to),
+            Self::TermDecreased { from, to } => message!("rule-term-decreased", from, to),
+            Self::CommitDecreased { from, to } => message!("rule-commit-decreased", from, to),
             Self::CommitBeyondLog { commit, last } => message!("rule-beyond-log", commit, last),
             Self::AppliedBeyondCommit { applied, commit } =>
                 message!("rule-applied-beyond", applied, commit),
@@ -93,7 +93,7 @@ impl Broken {
     }
 
     /// Returns the message keys of the run-independent summary and of the advice.
-    pub(crate) const fn kind(self) -> (&'static str, &'static str) {
+    pub(crate) const fn summary_keys(self) -> (&'static str, &'static str) {
         match self {
             Self::TwoLeaders { .. } => ("summary-two-leaders", "advice-count-votes"),
             Self::VotedTwice { .. } | Self::VoteForgotten { .. } => {
@@ -133,9 +133,9 @@ impl Broken {
             Self::OldTermCommitted { .. } => {
                 ("summary-commit-in-old-term", "advice-count-own-term")
             }
-            Self::TermFell { .. } => ("summary-term-decreased", "advice-drop-stale-term"),
+            Self::TermDecreased { .. } => ("summary-term-decreased", "advice-drop-stale-term"),
             Self::OldSnapshot { .. } => ("summary-stale-snapshot", "advice-skip-stale-snapshot"),
-            Self::CommitFell { .. } => ("summary-commit-decreased", "advice-take-larger"),
+            Self::CommitDecreased { .. } => ("summary-commit-decreased", "advice-take-larger"),
             Self::CommitBeyondLog { .. } => ("summary-beyond-log", "advice-commit-proved"),
             Self::AppliedBeyondCommit { .. } => ("summary-applied-early", "advice-apply-committed"),
             Self::VoteUnsaved { .. } => ("summary-vote-unsaved", "advice-save-first"),
@@ -157,12 +157,12 @@ impl Broken {
             Self::CommandsDiffer { .. } | Self::DataDiffer { .. } => {
                 ("summary-commands-mismatch", "advice-compare-previous")
             }
-            Self::Store(violation) => violation.kind(),
+            Self::Store(violation) => violation.summary_keys(),
         }
     }
 
     /// Returns the message key of the likely cause, for logs without source locations.
-    pub(crate) const fn hint(self) -> &'static str {
+    pub(crate) const fn hint_key(self) -> &'static str {
         match self {
             Self::TwoLeaders { .. } => "hint-leaders",
             Self::VotedTwice { .. } | Self::VoteForgotten { .. } => "hint-votes",
@@ -174,10 +174,10 @@ impl Broken {
             Self::CommittedReplaced { .. } => "hint-replaced",
             Self::CommittedLost { .. } | Self::OthersCommittedLost { .. } => "hint-truncate",
             Self::OldTermCommitted { .. } => "hint-commit-in-old-term",
-            Self::TermFell { .. } | Self::CommitFell { .. } => "hint-decreased",
+            Self::TermDecreased { .. } | Self::CommitDecreased { .. } => "hint-decreased",
             Self::CommitBeyondLog { .. } | Self::AppliedBeyondCommit { .. } => "hint-beyond",
             Self::DataDiffer { .. } => "hint-apply",
-            _ => self.kind().1,
+            _ => self.summary_keys().1,
         }
     }
 }

@@ -11,14 +11,14 @@ use crate::trace::StoreViolation;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Grade {
     /// A definite violation: the lines contradict each other regardless of what else happened.
-    Broken,
+    Definite,
     /// A possible violation: a logged value may be wrong, or the bug is not harmful yet.
-    LooksBroken,
+    Possible,
 }
 
 /// The kind of violation. Servers are identified by their index in the group.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum Broken {
+pub(crate) enum Anomaly {
     /// Two servers are leader in the same term.
     TwoLeaders { term: u64 },
     /// A server voted for two different candidates in one term.
@@ -53,9 +53,11 @@ pub(crate) enum Broken {
     /// A leader committed an entry from an earlier term by counting replicas.
     OldTermCommitted { term: u64, index: u64, of: u64 },
     /// The term decreased without a restart.
-    TermFell { from: u64, to: u64 },
+    #[serde(rename = "TermFell")]
+    TermDecreased { from: u64, to: u64 },
     /// The commit index decreased without a restart.
-    CommitFell { from: u64, to: u64 },
+    #[serde(rename = "CommitFell")]
+    CommitDecreased { from: u64, to: u64 },
     /// The commit index is beyond the end of the log.
     CommitBeyondLog { commit: u64, last: u64 },
     /// The applied index exceeds the commit index.
@@ -121,7 +123,7 @@ pub(crate) enum Broken {
     LeadsWithoutRegion { term: u64 },
 }
 
-impl Broken {
+impl Anomaly {
     /// Returns the corresponding invariant of the live checker.
     pub(crate) const fn invariant(self) -> Invariant {
         match self {
@@ -138,9 +140,9 @@ impl Broken {
             | Self::CommittedReplaced { .. }
             | Self::CommittedLost { .. } => Invariant::CommittedImmutable,
             Self::OldTermCommitted { .. } => Invariant::CurrentTermCommit,
-            Self::TermFell { .. } | Self::CommitFell { .. } | Self::OldSnapshot { .. } => {
-                Invariant::Monotonic
-            }
+            Self::TermDecreased { .. }
+            | Self::CommitDecreased { .. }
+            | Self::OldSnapshot { .. } => Invariant::Monotonic,
             Self::CommitBeyondLog { .. } | Self::AppliedBeyondCommit { .. } => Invariant::Order,
             Self::DataDiffer { .. }
             | Self::AppliedAgain { .. }
@@ -164,12 +166,12 @@ impl Broken {
             | Self::EntryNotSaved { .. }
             | Self::VoteUnsaved { .. }
             | Self::EntryUnsaved { .. } => Invariant::PersistBeforePromise,
-            Self::Store(fault) => fault.invariant(),
+            Self::Store(violation) => violation.invariant(),
         }
     }
 
     /// Returns the name of an injected bug in the `mutants` crate that causes this violation.
-    pub(crate) const fn bug(self) -> Option<&'static str> {
+    pub(crate) const fn mutant_name(self) -> Option<&'static str> {
         match self {
             Self::TwoLeaders { .. } | Self::LeadsOnOthersVotes { .. } => Some("old_votes_count"),
             Self::VotedTwice { .. } | Self::VoteForgotten { .. } => {
@@ -194,7 +196,7 @@ impl Broken {
     pub(crate) const fn severity_rank(self) -> u8 {
         match self {
             // The index is only temporarily wrong.
-            Self::CommitFell { .. } | Self::CommitBeyondLog { .. } => 1,
+            Self::CommitDecreased { .. } | Self::CommitBeyondLog { .. } => 1,
             // A waiting client consumes the first response, so the second one does not block.
             Self::Store(StoreViolation::Responds(ResponseFlaw::Second)) => 1,
             Self::TimerRestarted { .. } => 2,
@@ -228,7 +230,7 @@ impl Broken {
 /// A contradiction between two lines, listed in input order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Finding {
-    pub(crate) broken: Broken,
+    pub(crate) anomaly: Anomaly,
     pub(crate) grade: Grade,
     /// The servers of the two lines, which may be the same.
     pub(crate) servers: (usize, usize),

@@ -41,18 +41,18 @@ pub use self::place::Place;
 pub use self::report::{Proof, Quote, Report, Section, Verdict};
 
 /// Maximum bytes read per file.
-pub const FILE_MAX: u64 = 256 << 20;
+pub const MAX_FILE_BYTES: u64 = 256 << 20;
 /// Maximum number of files read.
-pub const FILES_MAX: usize = 16;
+pub const MAX_FILES: usize = 16;
 /// Maximum number of unknown field names recorded.
-const UNKNOWN_MAX: usize = 16;
+const MAX_UNKNOWN_FIELDS: usize = 16;
 
 /// Metadata of an input file.
 #[derive(Debug, Default)]
 struct File {
     name: String,
-    /// Whether the file was truncated at `FILE_MAX`.
-    is_cut: bool,
+    /// Whether the file was truncated at `MAX_FILE_BYTES`.
+    is_truncated: bool,
 }
 
 /// Line counts by kind.
@@ -62,15 +62,15 @@ struct LineCounts {
     /// Lines of a raftkit trace.
     traced: u64,
     /// State lines without an incarnation ID.
-    lifeless: u64,
+    no_incarnation: u64,
 }
 
 /// An incremental log parser and checker.
 #[derive(Debug, Default)]
 pub struct LogCheck {
     files: Vec<File>,
-    /// Number of files skipped because of [`FILES_MAX`].
-    left_out: usize,
+    /// Number of files skipped because of [`MAX_FILES`].
+    skipped: usize,
     lines: LineSplitter,
     runs: Runs,
     counts: LineCounts,
@@ -94,14 +94,14 @@ impl LogCheck {
         let Some(number) = u16::try_from(self.files.len()).ok() else {
             return false;
         };
-        if self.files.len() >= FILES_MAX {
-            self.left_out += 1;
+        if self.files.len() >= MAX_FILES {
+            self.skipped += 1;
             return false;
         }
-        self.lines = LineSplitter::of(number);
+        self.lines = LineSplitter::new(number);
         self.files.push(File {
             name: name.to_owned(),
-            is_cut: false,
+            is_truncated: false,
         });
         true
     }
@@ -109,63 +109,64 @@ impl LogCheck {
     /// Reads the next chunk of the current file. Returns `false` once the size limit is exceeded.
     pub fn read(&mut self, slice: &[u8]) -> bool {
         let mut lines = std::mem::take(&mut self.lines);
-        let room = usize::try_from(FILE_MAX - lines.bytes().min(FILE_MAX)).unwrap_or(usize::MAX);
+        let room = usize::try_from(MAX_FILE_BYTES - lines.bytes_read().min(MAX_FILE_BYTES))
+            .unwrap_or(usize::MAX);
         lines.read(&slice[..slice.len().min(room)], |place, text| {
-            self.line(place, text);
+            self.process_line(place, text);
         });
         self.lines = lines;
-        let is_cut = slice.len() > room;
+        let is_truncated = slice.len() > room;
         if let Some(file) = self.files.last_mut() {
-            file.is_cut |= is_cut;
+            file.is_truncated |= is_truncated;
         }
-        !is_cut
+        !is_truncated
     }
 
     /// Finishes the current file, processing any unterminated last line.
     pub fn finish_file(&mut self) {
         let mut lines = std::mem::take(&mut self.lines);
-        lines.finish(|place, text| self.line(place, text));
-        if let Some(judge) = &mut self.trace {
-            judge.settle();
+        lines.finish(|place, text| self.process_line(place, text));
+        if let Some(checker) = &mut self.trace {
+            checker.check_pending();
         }
     }
 
-    fn line(&mut self, place: Place, text: &[u8]) {
+    fn process_line(&mut self, place: Place, text: &[u8]) {
         self.counts.all += 1;
-        if self.trace.is_none() && trace::begins_trace(text) {
+        if self.trace.is_none() && trace::is_trace_start(text) {
             self.trace = Some(Box::default());
         }
-        if let Some(judge) = &mut self.trace {
-            let is_timed = judge.read(text).is_some();
-            self.counts.traced += u64::from(is_timed);
-            if !is_timed {
-                self.test(place, text);
+        if let Some(checker) = &mut self.trace {
+            let is_event = checker.read(text).is_some();
+            self.counts.traced += u64::from(is_event);
+            if !is_event {
+                self.process_test_output(place, text);
             }
         } else if text.contains(&0x1b) {
-            self.plain_line(place, &strip_ansi(text));
+            self.process_plain_line(place, &strip_ansi(text));
         } else {
-            self.plain_line(place, text);
+            self.process_plain_line(place, text);
         }
     }
 
-    fn plain_line(&mut self, place: Place, text: &[u8]) {
+    fn process_plain_line(&mut self, place: Place, text: &[u8]) {
         let is_object = |pair: &[u8]| pair == b"{\"";
         match text.windows(2).position(is_object) {
-            Some(at) if self.objects(place, &text[at..]) => {}
-            _ => self.text(place, text),
+            Some(at) if self.process_json_objects(place, &text[at..]) => {}
+            _ => self.process_text(place, text),
         }
     }
 
     /// Parses the JSON objects in a line. Returns whether any of them was recognized.
-    fn objects(&mut self, place: Place, text: &[u8]) -> bool {
+    fn process_json_objects(&mut self, place: Place, text: &[u8]) -> bool {
         let text = String::from_utf8_lossy(text);
-        let (mut left, mut is_used) = (&*text, false);
-        while left.starts_with('{') {
+        let (mut remaining, mut is_used) = (&*text, false);
+        while remaining.starts_with('{') {
             let unknown = &mut self.unknown;
-            let read = state_line::read(left, |name| {
+            let read = state_line::parse_json_line(remaining, |name| {
                 if let Some(count) = unknown.get_mut(name) {
                     *count += 1;
-                } else if unknown.len() < UNKNOWN_MAX {
+                } else if unknown.len() < MAX_UNKNOWN_FIELDS {
                     unknown.insert(name.into(), 1);
                 }
             });
@@ -174,34 +175,34 @@ impl LogCheck {
             };
             match object {
                 Json::Claim(claim) => {
-                    self.runs.take(&claim, place);
+                    self.runs.process(&claim, place);
                     is_used = true;
                 }
-                Json::Lifeless => {
-                    self.counts.lifeless += 1;
+                Json::MissingIncarnation => {
+                    self.counts.no_incarnation += 1;
                     is_used = true;
                 }
                 Json::Message(message) => {
-                    self.text(place, message);
+                    self.process_text(place, message);
                     is_used = true;
                 }
                 Json::Other => {}
             }
-            left = rest.trim_ascii_start();
+            remaining = rest.trim_ascii_start();
         }
         is_used
     }
 
-    fn text(&mut self, place: Place, text: &[u8]) {
-        match core_line::read(text) {
-            Some(claim) => self.runs.take(&claim, place),
-            None => self.test(place, text),
+    fn process_text(&mut self, place: Place, text: &[u8]) {
+        match core_line::parse_library_line(text) {
+            Some(claim) => self.runs.process(&claim, place),
+            None => self.process_test_output(place, text),
         }
     }
 
-    fn test(&mut self, place: Place, text: &[u8]) {
-        if let Some(line) = tester::read(&String::from_utf8_lossy(text)) {
-            self.runs.test(line, place);
+    fn process_test_output(&mut self, place: Place, text: &[u8]) {
+        if let Some(line) = tester::parse_test_line(&String::from_utf8_lossy(text)) {
+            self.runs.on_test_line(line, place);
         }
     }
 }

@@ -11,12 +11,12 @@ use crate::finding::Finding;
 use crate::report::{Proof, Quote};
 
 /// Maximum number of servers that the stage can display.
-const SERVERS_MAX: usize = 9;
+const MAX_SERVERS: usize = 9;
 /// One hour in microseconds. A larger first timestamp is assumed to be wall-clock time, and
 /// timestamps are then made relative to the first line.
 const HOUR_US: u64 = 3_600_000_000;
 /// The field name mapping for the trace header.
-const FIELDS: &str = concat!(
+const KIT_HEADER: &str = concat!(
     r#""kit":{"term":"term","vote":"vote","role":"leads","#,
     r#""commit":"commit","applied":"applied","log":"log"}"#
 );
@@ -59,13 +59,13 @@ impl Numbering {
     /// Keeps single-digit IDs. Otherwise numbers the servers from 1 and returns their names in that
     /// order.
     fn new(group: &Group) -> Option<(Self, Vec<String>)> {
-        let name = |id: usize| String::from_utf8_lossy(group.server(id)).into_owned();
+        let name = |id: usize| String::from_utf8_lossy(group.server_name(id)).into_owned();
         let mut ids: Vec<usize> = group.known_servers().collect();
         ids.sort_by_key(|id| name(*id));
-        if ids.len() > SERVERS_MAX {
+        if ids.len() > MAX_SERVERS {
             return None;
         }
-        let digit = |id: &usize| match group.server(*id) {
+        let digit = |id: &usize| match group.server_name(*id) {
             [digit @ b'0'..=b'9'] => Some((*id, u32::from(digit - b'0'))),
             _ => None,
         };
@@ -78,8 +78,8 @@ impl Numbering {
         })
     }
 
-    fn of(&self, id: usize) -> Option<u32> {
-        let found = self.0.iter().find(|(one, _)| *one == id);
+    fn get(&self, id: usize) -> Option<u32> {
+        let found = self.0.iter().find(|(known, _)| *known == id);
         found.map(|(_, number)| *number)
     }
 }
@@ -99,10 +99,10 @@ impl LoggedRun {
         let first = axis.us(changes.first()?.at);
         let zero = if first > HOUR_US { first } else { 0 };
         let us = |change: &StateChange| axis.us(change.at) - zero;
-        let mut lines = format!("{{\"us\":{},{FIELDS}}}\n", first - zero);
-        let mut incarnations = [None; SERVERS_MAX + 1];
+        let mut lines = format!("{{\"us\":{},{KIT_HEADER}}}\n", first - zero);
+        let mut incarnations = [None; MAX_SERVERS + 1];
         for change in &changes {
-            let server = numbers.of(change.server)?;
+            let server = numbers.get(change.server)?;
             let incarnation = change.incarnation + 1;
             let (us, known) = (us(change), &mut incarnations[server as usize]);
             if known.replace(incarnation) != Some(incarnation) {
@@ -111,7 +111,7 @@ impl LoggedRun {
                     r#"{{"us":{us},"start":{server},"life":{incarnation},"of":0}}"#
                 );
             }
-            let state = state(change, &numbers);
+            let state = serialize_state(change, &numbers);
             let _ = writeln!(
                 lines,
                 r#"{{"us":{us},"id":{server},"life":{incarnation}{state}}}"#
@@ -129,7 +129,7 @@ impl LoggedRun {
             for ((id, place), quote) in quoted.into_iter().zip(&proof.quotes) {
                 moments.push(LoggedMoment {
                     quote: quote.clone(),
-                    server: numbers.of(id)?,
+                    server: numbers.get(id)?,
                     us: timeline.change_at(id, place).map(us),
                 });
             }
@@ -148,12 +148,12 @@ impl LoggedRun {
 }
 
 /// Serializes the known fields of a state, each preceded by a comma.
-fn state(change: &StateChange, numbers: &Numbering) -> String {
+fn serialize_state(change: &StateChange, numbers: &Numbering) -> String {
     let state = &change.state;
     let mut text = format!(r#","term":{},"leads":{}"#, state.term, state.is_leader());
     // Writing to a `String` cannot fail.
     if let Some(vote) = state.vote {
-        let vote = usize::try_from(vote).ok().and_then(|id| numbers.of(id));
+        let vote = usize::try_from(vote).ok().and_then(|id| numbers.get(id));
         let _ = write!(text, r#","vote":{}"#, vote.map_or(-1, i64::from));
     }
     for (name, index) in [("commit", state.commit), ("applied", state.applied)] {

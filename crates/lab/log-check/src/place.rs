@@ -1,7 +1,7 @@
 //! Line positions, and splitting of file chunks into lines.
 
 /// Maximum bytes read per line.
-const LINE_MAX: usize = 1 << 20;
+const MAX_LINE_BYTES: usize = 1 << 20;
 
 /// The position of a line. The text is not stored, so quoting a line requires reading it again.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
@@ -26,7 +26,7 @@ pub(crate) struct LineSplitter {
 }
 
 impl LineSplitter {
-    pub(crate) fn of(file: u16) -> Self {
+    pub(crate) fn new(file: u16) -> Self {
         let place = Place {
             file,
             line: 1,
@@ -37,43 +37,43 @@ impl LineSplitter {
     }
 
     /// Returns the number of bytes received so far.
-    pub(crate) fn bytes(&self) -> u64 {
+    pub(crate) fn bytes_read(&self) -> u64 {
         self.place.at + u64::from(self.place.length)
     }
 
-    /// Calls `each` for every line that ends in `slice`.
-    pub(crate) fn read(&mut self, slice: &[u8], mut each: impl FnMut(Place, &[u8])) {
-        let mut left = slice;
-        while let Some(end) = memchr::memchr(b'\n', left) {
-            let (line, after) = left.split_at(end);
+    /// Calls `on_line` for every line that ends in `slice`.
+    pub(crate) fn read(&mut self, slice: &[u8], mut on_line: impl FnMut(Place, &[u8])) {
+        let mut remaining = slice;
+        while let Some(end) = memchr::memchr(b'\n', remaining) {
+            let (line, after) = remaining.split_at(end);
             if self.rest.is_empty() {
-                self.place.length = length(line);
-                each(self.place, begin(line));
+                self.place.length = saturating_len(line);
+                on_line(self.place, trim_line(line));
             } else {
-                self.keep(line);
-                each(self.place, begin(&self.rest));
+                self.buffer(line);
+                on_line(self.place, trim_line(&self.rest));
             }
-            self.go_on();
-            left = &after[1..];
+            self.advance();
+            remaining = &after[1..];
         }
-        self.keep(left);
+        self.buffer(remaining);
     }
 
-    /// Calls `each` for the unterminated last line, if any.
-    pub(crate) fn finish(&mut self, mut each: impl FnMut(Place, &[u8])) {
+    /// Calls `on_line` for the unterminated last line, if any.
+    pub(crate) fn finish(&mut self, mut on_line: impl FnMut(Place, &[u8])) {
         if !self.rest.is_empty() {
-            each(self.place, begin(&self.rest));
-            self.go_on();
+            on_line(self.place, trim_line(&self.rest));
+            self.advance();
         }
     }
 
-    fn keep(&mut self, part: &[u8]) {
-        self.place.length = self.place.length.saturating_add(length(part));
-        let room = LINE_MAX - self.rest.len().min(LINE_MAX);
+    fn buffer(&mut self, part: &[u8]) {
+        self.place.length = self.place.length.saturating_add(saturating_len(part));
+        let room = MAX_LINE_BYTES - self.rest.len().min(MAX_LINE_BYTES);
         self.rest.extend_from_slice(&part[..part.len().min(room)]);
     }
 
-    fn go_on(&mut self) {
+    fn advance(&mut self) {
         self.place.at += u64::from(self.place.length) + 1;
         self.place.line = self.place.line.saturating_add(1);
         self.place.length = 0;
@@ -81,14 +81,14 @@ impl LineSplitter {
     }
 }
 
-fn length(part: &[u8]) -> u32 {
+fn saturating_len(part: &[u8]) -> u32 {
     u32::try_from(part.len()).unwrap_or(u32::MAX)
 }
 
-/// Strips a trailing carriage return and truncates the line to `LINE_MAX`.
-fn begin(line: &[u8]) -> &[u8] {
+/// Strips a trailing carriage return and truncates the line to `MAX_LINE_BYTES`.
+fn trim_line(line: &[u8]) -> &[u8] {
     let line = line.strip_suffix(b"\r").unwrap_or(line);
-    &line[..line.len().min(LINE_MAX)]
+    &line[..line.len().min(MAX_LINE_BYTES)]
 }
 
 #[cfg(test)]
@@ -99,7 +99,7 @@ mod tests {
     fn lines_are_independent_of_chunk_size() {
         let text = b"one\r\n\ntwo three\nfour";
         let lines = |size: usize| {
-            let (mut lines, mut found) = (LineSplitter::of(0), Vec::new());
+            let (mut lines, mut found) = (LineSplitter::new(0), Vec::new());
             for slice in text.chunks(size) {
                 lines.read(slice, |place, line| found.push((place, line.to_vec())));
             }
@@ -112,7 +112,7 @@ mod tests {
             assert_eq!(lines(size), whole, "{size}");
         }
         for (place, line) in &whole {
-            let from = usize::try_from(place.at).expect("a short text");
+            let from = usize::try_from(place.at).expect("offset should fit in usize");
             assert!(text[from..].starts_with(line), "{place:?}");
         }
         let texts: Vec<&[u8]> = whole.iter().map(|(_, line)| line.as_slice()).collect();

@@ -11,27 +11,27 @@ use crate::finding::{Finding, Grade};
 use crate::logged_run::LoggedRun;
 use crate::place::Place;
 use crate::run::Run;
-use crate::{FILES_MAX, LogCheck, trace};
+use crate::{LogCheck, MAX_FILES, trace};
 
 /// Maximum characters quoted per line.
-const QUOTE_MAX: usize = 400;
+const MAX_QUOTE_CHARS: usize = 400;
 /// Maximum lines shown per section.
-const SECTION_MAX: usize = 40;
+const MAX_SECTION_LINES: usize = 40;
 /// Maximum items in short lists, such as additional findings.
-const SHORT_LIST_MAX: usize = 8;
+const MAX_SHORT_LIST_ITEMS: usize = 8;
 
 /// The verdict on a log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Verdict {
     /// A definite or possible violation was found.
-    Broken(Grade),
+    Violation(Grade),
     /// No violation was found and no test failed.
-    Sound,
+    Clean,
     /// No violation was proved, but a test failed, part of the log was not checked, or two servers
     /// that may belong to different groups contradict each other.
-    Unclear,
+    Inconclusive,
     /// The log contains nothing that can be checked.
-    Nothing,
+    NoData,
 }
 
 /// A log line quoted as evidence.
@@ -98,11 +98,12 @@ type Reread<'a> = &'a mut dyn FnMut(Place) -> Vec<u8>;
 impl LogCheck {
     /// Builds a report on the input so far. `reread` must return the bytes of the given line.
     pub fn report(&self, reread: &mut dyn FnMut(Place) -> Vec<u8>) -> Report {
-        if let Some(judge) = &self.trace {
-            return self.report_on_trace(judge);
+        if let Some(checker) = &self.trace {
+            return self.report_on_trace(checker);
         }
-        let runs: Vec<&Run> = self.runs.all().collect();
-        let findings: Vec<Vec<Found<'_>>> = runs.iter().map(|run| findings(run)).collect();
+        let runs: Vec<&Run> = self.runs.with_servers().collect();
+        let findings: Vec<Vec<GroupFinding<'_>>> =
+            runs.iter().map(|run| sorted_findings(run)).collect();
         let first = findings.iter().position(|found| !found.is_empty());
         let failed = || runs.iter().position(|run| run.has_passed() == Some(false));
         let nth = first.or_else(failed).or(runs.len().checked_sub(1));
@@ -117,17 +118,17 @@ impl LogCheck {
         let (verdict, headline) = writer.verdict(&runs, found.first());
         let proof = found.first().map(|found| writer.proof(found));
         let proved = found.first().zip(proof.as_ref());
-        let run = nth.and_then(|nth| logged_run(runs[nth], proved, &headline));
+        let run = nth.and_then(|nth| build_logged_run(runs[nth], proved, &headline));
         let reason = nth.and_then(|nth| runs[nth].reason);
         let reason = reason.or_else(|| self.runs.reason());
         if let Some(run) = nth.map(|nth| runs[nth]) {
-            writer.after(run, found);
-            writer.stopped(run);
+            writer.add_other_findings(run, found);
+            writer.add_progress(run);
             writer.add_coverage(run);
         }
-        writer.tests(&runs, &findings);
-        writer.remarks(&runs);
-        let is_clear = matches!(verdict, Verdict::Broken(_) | Verdict::Sound);
+        writer.add_tests(&runs, &findings);
+        writer.add_remarks(&runs);
+        let is_clear = matches!(verdict, Verdict::Violation(_) | Verdict::Clean);
         Report {
             verdict,
             headline,
@@ -141,40 +142,40 @@ impl LogCheck {
         }
     }
 
-    fn report_on_trace(&self, judge: &trace::TraceChecker) -> Report {
-        let outcome = judge.outcome();
-        let (servers, terms) = judge.size();
+    fn report_on_trace(&self, checker: &trace::TraceChecker) -> Report {
+        let outcome = checker.outcome();
+        let (servers, terms) = checker.server_and_term_counts();
         let values = [
             ("report-servers", servers as u64),
             ("report-terms", terms as u64),
             ("report-traced-lines", self.counts.traced),
         ];
-        let unbroken = match (&outcome.standstill, self.runs.has_failed()) {
-            (_, false) if !judge.has_states => (Verdict::Nothing, message!("report-no-data")),
-            (_, false) if judge.is_partial || self.is_partial() => {
-                (Verdict::Unclear, message!("report-partial"))
+        let fallback = match (&outcome.standstill, self.runs.has_failed()) {
+            (_, false) if !checker.has_states => (Verdict::NoData, message!("report-no-data")),
+            (_, false) if checker.is_partial || self.is_partial() => {
+                (Verdict::Inconclusive, message!("report-partial"))
             }
-            (_, false) => (Verdict::Sound, sound(&values)),
-            (None, true) => (Verdict::Unclear, message!("report-test-failed")),
-            (Some(still), true) => (
-                Verdict::Unclear,
-                message!("report-stalled", stall = still.title()),
+            (_, false) => (Verdict::Clean, clean_headline(&values)),
+            (None, true) => (Verdict::Inconclusive, message!("report-test-failed")),
+            (Some(stall), true) => (
+                Verdict::Inconclusive,
+                message!("report-stalled", stall = stall.title()),
             ),
         };
         let lines = message!("report-lines", count = Arg::Count(self.counts.all));
-        trace::report(&outcome, self.file_names(), vec![lines], unbroken)
+        trace::report(&outcome, self.file_names(), vec![lines], fallback)
     }
 
     /// Whether some input exceeded a limit, or could not be attributed to one Raft group.
     fn is_partial(&self) -> bool {
         let has_unchecked_group = |run: &Run| {
             let mut groups = run.groups();
-            groups.any(|group| group.is_crowded || run.doubt(group).is_some())
+            groups.any(|group| group.has_too_many_servers || run.ambiguity(group).is_some())
         };
-        self.left_out > 0
-            || self.runs.left_out > 0
-            || self.files.iter().any(|file| file.is_cut)
-            || self.runs.all().any(has_unchecked_group)
+        self.skipped > 0
+            || self.runs.skipped > 0
+            || self.files.iter().any(|file| file.is_truncated)
+            || self.runs.with_servers().any(has_unchecked_group)
     }
 
     fn file_names(&self) -> Vec<String> {
@@ -183,7 +184,7 @@ impl LogCheck {
 }
 
 /// Builds the headline for a clean log, with counts such as "3 servers, 12 terms". Omits zeros.
-fn sound(values: &[(&'static str, u64)]) -> Message {
+fn clean_headline(values: &[(&'static str, u64)]) -> Message {
     let values = values.iter().filter(|(_, count)| *count > 0);
     let counts = values.map(|&(key, count)| message!(key, count = Arg::Count(count)));
     message!(
@@ -193,9 +194,9 @@ fn sound(values: &[(&'static str, u64)]) -> Message {
 }
 
 /// Builds the playback of a run. With several groups, only one that has a finding can be shown.
-fn logged_run(
+fn build_logged_run(
     run: &Run,
-    found: Option<(&Found<'_>, &Proof)>,
+    found: Option<(&GroupFinding<'_>, &Proof)>,
     title: &Message,
 ) -> Option<LoggedRun> {
     let mut groups = run.groups();
@@ -205,45 +206,46 @@ fn logged_run(
         _ => return None,
     };
     let found = found.map(|(found, proof)| (&found.finding, proof));
-    LoggedRun::new(group, found, title).filter(|_| run.doubt(group).is_none())
+    LoggedRun::new(group, found, title).filter(|_| run.ambiguity(group).is_none())
 }
 
 /// Returns the violations in a run, sorted by confidence and then by position.
-fn findings(run: &Run) -> Vec<Found<'_>> {
-    let groups = run.groups().filter(|group| run.doubt(group).is_none());
+fn sorted_findings(run: &Run) -> Vec<GroupFinding<'_>> {
+    let groups = run.groups().filter(|group| run.ambiguity(group).is_none());
     let found = groups.flat_map(|group| {
         let findings = group.findings(run.has_one_group()).into_iter();
-        findings.map(move |finding| Found { group, finding })
+        findings.map(move |finding| GroupFinding { group, finding })
     });
-    let mut found: Vec<Found<'_>> = found.collect();
+    let mut found: Vec<GroupFinding<'_>> = found.collect();
     // Definite violations sort before possible ones.
     found.sort_by_key(|found| (found.finding.grade, found.finding.places.1));
     found
 }
 
 /// Returns the first contradiction between servers that may belong to different groups.
-fn open_finding<'a>(run: &Run, group: &'a Group) -> Option<Found<'a>> {
-    let is_clear = run.doubt(group).is_none();
+fn ambiguous_finding<'a>(run: &Run, group: &'a Group) -> Option<GroupFinding<'a>> {
+    let is_clear = run.ambiguity(group).is_none();
     let finding = group
-        .open_finding(run.has_one_group())
+        .ambiguous_finding(run.has_one_group())
         .filter(|_| is_clear)?;
-    Some(Found { group, finding })
+    Some(GroupFinding { group, finding })
 }
 
-/// Whether any group in the run has an `open_finding`.
-fn is_open(run: &Run) -> bool {
-    run.groups().any(|group| open_finding(run, group).is_some())
+/// Whether any group in the run has an `ambiguous_finding`.
+fn has_ambiguous_finding(run: &Run) -> bool {
+    run.groups()
+        .any(|group| ambiguous_finding(run, group).is_some())
 }
 
 /// A finding with its group.
-struct Found<'a> {
+struct GroupFinding<'a> {
     group: &'a Group,
     finding: Finding,
 }
 
 fn is_checked(run: &Run, group: &Group) -> bool {
     let counts = group.counts;
-    run.doubt(group).is_none() && counts.votes + counts.wins + counts.logs + counts.sums > 0
+    run.ambiguity(group).is_none() && counts.votes + counts.wins + counts.logs + counts.sums > 0
 }
 
 /// Returns the groups in a run that were actually checked.
@@ -251,20 +253,20 @@ fn checked_groups(run: &Run) -> impl Iterator<Item = &Group> {
     run.groups().filter(|group| is_checked(run, group))
 }
 
-/// Truncates a line to `most` characters and replaces control characters with spaces.
-fn shortened(text: &[u8], most: usize) -> String {
+/// Truncates a line to `max_chars` characters and replaces control characters with spaces.
+fn truncate_line(text: &[u8], max_chars: usize) -> String {
     let text = String::from_utf8_lossy(text);
-    let seen = |sign: char| if sign.is_control() { ' ' } else { sign };
-    let mut short: String = text.trim().chars().take(most).map(seen).collect();
-    if text.trim().chars().nth(most).is_some() {
+    let printable = |ch: char| if ch.is_control() { ' ' } else { ch };
+    let mut short: String = text.trim().chars().take(max_chars).map(printable).collect();
+    if text.trim().chars().nth(max_chars).is_some() {
         short.push('…');
     }
     short
 }
 
 /// Formats a server name: "S2" for a short numeric ID, otherwise unchanged.
-fn server(group: &Group, id: usize) -> String {
-    let name = String::from_utf8_lossy(group.server(id));
+fn format_server(group: &Group, id: usize) -> String {
+    let name = String::from_utf8_lossy(group.server_name(id));
     let is_number = name.len() <= 3 && name.bytes().all(|byte| byte.is_ascii_digit());
     let name = if is_number {
         format!("S{name}")
@@ -282,11 +284,11 @@ fn verbatim(text: &str) -> Message {
     message!("text-verbatim", text)
 }
 
-impl Found<'_> {
+impl GroupFinding<'_> {
     fn title(&self) -> Message {
-        let name = |id| server(self.group, id);
+        let name = |id| format_server(self.group, id);
         let (one, other) = self.finding.servers;
-        let title = self.finding.broken.title(name);
+        let title = self.finding.anomaly.title(name);
         title.with("server", name(one)).with("other", name(other))
     }
 }
@@ -299,9 +301,9 @@ struct Writer<'a> {
 }
 
 impl Writer<'_> {
-    fn section(&mut self, title: &'static str, mut lines: Vec<Message>) {
-        if lines.len() > SECTION_MAX {
-            lines.truncate(SECTION_MAX);
+    fn add_section(&mut self, title: &'static str, mut lines: Vec<Message>) {
+        if lines.len() > MAX_SECTION_LINES {
+            lines.truncate(MAX_SECTION_LINES);
             lines.push(verbatim("…"));
         }
         if !lines.is_empty() {
@@ -310,32 +312,37 @@ impl Writer<'_> {
         }
     }
 
-    fn verdict(&self, runs: &[&Run], found: Option<&Found<'_>>) -> (Verdict, Message) {
+    fn verdict(&self, runs: &[&Run], found: Option<&GroupFinding<'_>>) -> (Verdict, Message) {
         let plain = |verdict, key: &'static str| (verdict, Message::new(key));
         let groups = || runs.iter().flat_map(|run| checked_groups(run));
         match found.map(|found| found.finding.grade) {
-            Some(Grade::Broken) => plain(Verdict::Broken(Grade::Broken), "report-violation"),
-            Some(grade) => plain(Verdict::Broken(grade), "report-possible-violation"),
-            None if groups().next().is_none() => plain(Verdict::Nothing, "report-no-data"),
-            None if self.check.runs.has_failed() => plain(Verdict::Unclear, "report-test-failed"),
-            None if runs.iter().any(|run| is_open(run)) => {
-                plain(Verdict::Unclear, "report-inconclusive")
+            Some(Grade::Definite) => plain(Verdict::Violation(Grade::Definite), "report-violation"),
+            Some(grade) => plain(Verdict::Violation(grade), "report-possible-violation"),
+            None if groups().next().is_none() => plain(Verdict::NoData, "report-no-data"),
+            None if self.check.runs.has_failed() => {
+                plain(Verdict::Inconclusive, "report-test-failed")
             }
-            None if self.check.is_partial() => plain(Verdict::Unclear, "report-partial"),
+            None if runs.iter().any(|run| has_ambiguous_finding(run)) => {
+                plain(Verdict::Inconclusive, "report-inconclusive")
+            }
+            None if self.check.is_partial() => plain(Verdict::Inconclusive, "report-partial"),
             None => {
-                let sum = |of: fn(&Group) -> u64| groups().map(of).sum::<u64>();
-                let judged = runs
+                let sum = |get: fn(&Group) -> u64| groups().map(get).sum::<u64>();
+                let checked = runs
                     .iter()
                     .filter(|run| checked_groups(run).next().is_some());
-                let tests = judged.count() as u64;
+                let tests = checked.count() as u64;
                 let values = [
                     ("report-test-count", if tests > 1 { tests } else { 0 }),
                     ("report-servers", sum(|group| group.size() as u64)),
-                    ("report-terms", sum(|group| group.progress.terms() as u64)),
+                    (
+                        "report-terms",
+                        sum(|group| group.progress.term_count() as u64),
+                    ),
                     ("report-state-lines", sum(|group| group.counts.states)),
                     ("report-core-lines", sum(|group| group.counts.events)),
                 ];
-                (Verdict::Sound, sound(&values))
+                (Verdict::Clean, clean_headline(&values))
             }
         }
     }
@@ -348,37 +355,37 @@ impl Writer<'_> {
         Quote {
             file: file.map(|file| file.name.clone()).unwrap_or_default(),
             line: place.line,
-            text: shortened(&(self.reread)(place), QUOTE_MAX),
+            text: truncate_line(&(self.reread)(place), MAX_QUOTE_CHARS),
         }
     }
 
-    fn proof(&mut self, found: &Found<'_>) -> Proof {
+    fn proof(&mut self, found: &GroupFinding<'_>) -> Proof {
         let (first, second) = found.finding.places;
         let mut quotes = vec![self.quote(first)];
         if first != second {
             quotes.push(self.quote(second));
         }
-        let demo = |lang| symptoms::demo(found.finding.broken.bug()?, lang);
+        let demo = |lang| symptoms::demo(found.finding.anomaly.mutant_name()?, lang);
         Proof {
             what: found.title(),
-            invariant: found.finding.broken.invariant(),
+            invariant: found.finding.anomaly.invariant(),
             quotes,
-            cause: Message::new(found.finding.broken.hint()),
+            cause: Message::new(found.finding.anomaly.hint_key()),
             demos: Lang::ALL.into_iter().filter_map(demo).collect(),
         }
     }
 
     /// Adds the run's remaining findings and the reason for the test failure.
-    fn after(&mut self, run: &Run, found: &[Found<'_>]) {
+    fn add_other_findings(&mut self, run: &Run, found: &[GroupFinding<'_>]) {
         let mut kinds = Vec::new();
         let mut lines = Vec::new();
         for found in found {
-            let kind = std::mem::discriminant(&found.finding.broken);
+            let kind = std::mem::discriminant(&found.finding.anomaly);
             if kinds.contains(&kind) {
                 continue;
             }
             kinds.push(kind);
-            if kinds.len() > 1 && lines.len() < SHORT_LIST_MAX {
+            if kinds.len() > 1 && lines.len() < MAX_SHORT_LIST_ITEMS {
                 let line = found.finding.places.1.line.to_string();
                 lines.push(message!("report-at-line", line, text = found.title()));
             }
@@ -387,12 +394,12 @@ impl Writer<'_> {
             let Quote { line, text, .. } = self.quote(place);
             lines.push(message!("report-at-line", line = line.to_string(), text));
         }
-        self.section("report-other-findings", lines);
+        self.add_section("report-other-findings", lines);
     }
 
     /// Adds a summary of the run's progress. Skipped for several groups, where it would be too
     /// long.
-    fn stopped(&mut self, run: &Run) {
+    fn add_progress(&mut self, run: &Run) {
         let mut groups = run.groups();
         let (Some(group), None) = (groups.next(), groups.next()) else {
             return;
@@ -409,7 +416,7 @@ impl Writer<'_> {
                 None => message!("report-commit", index, line),
             });
         }
-        let (wins, terms) = (group.counts.wins, group.progress.terms() as u64);
+        let (wins, terms) = (group.counts.wins, group.progress.term_count() as u64);
         if wins > 0 {
             let none = terms.saturating_sub(wins).to_string();
             lines.push(message!(
@@ -425,37 +432,37 @@ impl Writer<'_> {
         {
             lines.push(message!("report-no-leader", seconds = seconds(us)));
         }
-        for (id, last) in group.progress.behind().take(SHORT_LIST_MAX) {
+        for (id, last) in group.progress.lagging_servers().take(MAX_SHORT_LIST_ITEMS) {
             lines.push(message!(
                 "report-behind",
-                server = server(group, id),
+                server = format_server(group, id),
                 last = last.to_string()
             ));
         }
-        self.section("report-stopped", lines);
+        self.add_section("report-stopped", lines);
     }
 
     /// Adds sections that list what was and was not checked in a run.
     fn add_coverage(&mut self, run: &Run) {
-        let (mut judged, mut not) = (Vec::new(), Vec::new());
+        let (mut checked, mut unchecked) = (Vec::new(), Vec::new());
         let groups: Vec<&Group> = run.groups().collect();
         for group in &groups {
-            if not.len() >= SHORT_LIST_MAX {
+            if unchecked.len() >= MAX_SHORT_LIST_ITEMS {
                 break;
             }
-            if let Some(doubt) = run.doubt(group) {
-                not.push(Self::doubt(doubt, group));
-            } else if let Some(open) = open_finding(run, group) {
-                not.push(message!("report-two-groups", finding = open.title()));
+            if let Some(ambiguity) = run.ambiguity(group) {
+                unchecked.push(Self::describe_ambiguity(ambiguity, group));
+            } else if let Some(open) = ambiguous_finding(run, group) {
+                unchecked.push(message!("report-two-groups", finding = open.title()));
             }
         }
-        let clear = groups.iter().filter(|group| run.doubt(group).is_none());
+        let clear = groups.iter().filter(|group| run.ambiguity(group).is_none());
         let clear: Vec<_> = clear
             .map(|group| (group.counts, group.is_renumbered))
             .collect();
         if !clear.is_empty() {
             let sum =
-                |of: fn(&Counts) -> u64| clear.iter().map(|(counts, _)| of(counts)).sum::<u64>();
+                |get: fn(&Counts) -> u64| clear.iter().map(|(counts, _)| get(counts)).sum::<u64>();
             let rows = [
                 (
                     sum(|it| it.votes),
@@ -480,33 +487,33 @@ impl Writer<'_> {
             let rows = rows.into_iter().take(if is_renumbered { 3 } else { 5 });
             for (number, text, missing) in rows {
                 if number > 0 {
-                    judged.push(message!(text, count = Arg::Count(number)));
+                    checked.push(message!(text, count = Arg::Count(number)));
                 } else {
-                    not.extend(missing.map(Message::new));
+                    unchecked.extend(missing.map(Message::new));
                 }
             }
             if is_renumbered {
-                not.push(message!("report-renumbered"));
+                unchecked.push(message!("report-renumbered"));
             }
         }
-        self.section("report-checked", judged);
-        self.section("report-not-checked", not);
+        self.add_section("report-checked", checked);
+        self.add_section("report-not-checked", unchecked);
     }
 
-    fn doubt(doubt: Ambiguity, group: &Group) -> Message {
-        match doubt {
-            Ambiguity::TermFell {
+    fn describe_ambiguity(ambiguity: Ambiguity, group: &Group) -> Message {
+        match ambiguity {
+            Ambiguity::TermDecreased {
                 server: id,
                 from,
                 to,
             } => message!(
                 "report-ambiguous-term",
-                server = server(group, id),
+                server = format_server(group, id),
                 from,
                 to
             ),
             Ambiguity::SameName { server: id } => {
-                message!("report-ambiguous-name", server = server(group, id))
+                message!("report-ambiguous-name", server = format_server(group, id))
             }
             Ambiguity::SeveralGroups => message!("report-ambiguous-groups"),
             Ambiguity::SeveralTests => message!("report-ambiguous-tests"),
@@ -514,11 +521,11 @@ impl Writer<'_> {
     }
 
     /// Lists each test with its own result and the checker's verdict.
-    fn tests(&mut self, runs: &[&Run], findings: &[Vec<Found<'_>>]) {
+    fn add_tests(&mut self, runs: &[&Run], findings: &[Vec<GroupFinding<'_>>]) {
         if runs.len() < 2 {
             return;
         }
-        let test = |(run, found): (&&Run, &Vec<Found<'_>>)| {
+        let test = |(run, found): (&&Run, &Vec<GroupFinding<'_>>)| {
             let result = match run.has_passed() {
                 Some(true) => "report-passed",
                 Some(false) => "report-failed",
@@ -527,36 +534,36 @@ impl Writer<'_> {
             let ours = match found.first() {
                 Some(found) => found.title(),
                 None if run.has_passed() == Some(false) => message!("report-unexplained"),
-                None if is_open(run) || checked_groups(run).next().is_none() => {
+                None if has_ambiguous_finding(run) || checked_groups(run).next().is_none() => {
                     message!("report-unchecked")
                 }
                 None => message!("report-no-finding"),
             };
             message!(
                 "report-test",
-                name = Self::name(run),
+                name = Self::test_name(run),
                 result = Message::new(result),
                 finding = ours
             )
         };
         let lines = runs.iter().zip(findings).map(test).collect();
-        self.section("report-tests", lines);
+        self.add_section("report-tests", lines);
     }
 
-    fn name(run: &Run) -> Message {
+    fn test_name(run: &Run) -> Message {
         match run.name.is_empty() {
             true => message!("report-unnamed"),
             false => verbatim(&run.name),
         }
     }
 
-    fn remarks(&mut self, runs: &[&Run]) {
+    fn add_remarks(&mut self, runs: &[&Run]) {
         let check = self.check;
         let mut lines = Vec::new();
-        if check.counts.lifeless > 0 {
+        if check.counts.no_incarnation > 0 {
             lines.push(message!(
                 "report-missing-incarnation",
-                count = Arg::Count(check.counts.lifeless)
+                count = Arg::Count(check.counts.no_incarnation)
             ));
         }
         for (name, times) in check.unknown.iter().filter(|(_, times)| **times > 1) {
@@ -567,16 +574,16 @@ impl Writer<'_> {
                 count = Arg::Count(*times)
             ));
         }
-        for file in check.files.iter().filter(|file| file.is_cut) {
+        for file in check.files.iter().filter(|file| file.is_truncated) {
             lines.push(message!("report-file-truncated", file = file.name.as_str()));
         }
         if runs
             .iter()
-            .any(|run| run.groups().any(|group| group.is_crowded))
+            .any(|run| run.groups().any(|group| group.has_too_many_servers))
         {
             lines.push(message!("report-too-many-servers"));
         }
-        if check.runs.left_out > 0 {
+        if check.runs.skipped > 0 {
             lines.push(message!("report-too-many-tests"));
         }
         if check.runs.late > 0 {
@@ -585,7 +592,7 @@ impl Writer<'_> {
                 count = Arg::Count(check.runs.late)
             ));
         }
-        self.section("report-remarks", lines);
+        self.add_section("report-remarks", lines);
     }
 
     fn facts(&self, runs: &[&Run], shown: Option<usize>) -> Vec<Message> {
@@ -593,11 +600,11 @@ impl Writer<'_> {
             "report-lines",
             count = Arg::Count(self.check.counts.all)
         )];
-        if self.check.left_out > 0 {
+        if self.check.skipped > 0 {
             facts.push(message!(
                 "report-files-skipped",
-                count = self.check.left_out,
-                limit = FILES_MAX
+                count = self.check.skipped,
+                limit = MAX_FILES
             ));
         }
         if let Some(run) = shown.map(|nth| runs[nth]) {

@@ -10,9 +10,9 @@ use crate::place::Place;
 use crate::tester::TestLine;
 
 /// Maximum number of finished runs kept.
-const RUNS_MAX: usize = 500;
+const MAX_RUNS: usize = 500;
 /// Maximum number of groups checked per run.
-const GROUPS_MAX: usize = 20_000;
+const MAX_GROUPS: usize = 20_000;
 
 /// The lines of one test, or of a file without tests.
 #[derive(Debug, Default)]
@@ -35,7 +35,7 @@ impl Run {
     }
 
     /// Whether the run is still empty.
-    fn is_new(&self) -> bool {
+    fn is_empty(&self) -> bool {
         let is_silent = self.has_passed.is_none() && self.reason.is_none();
         is_silent && self.name.is_empty() && !self.has_servers()
     }
@@ -50,14 +50,14 @@ impl Run {
     }
 
     /// Returns the reason why a group cannot be checked, if any.
-    pub(crate) fn doubt(&self, group: &Group) -> Option<Ambiguity> {
+    pub(crate) fn ambiguity(&self, group: &Group) -> Option<Ambiguity> {
         let has_several = group.name.is_empty() && has_several_groups(&self.name);
-        let doubt = match (self.is_mixed, has_several) {
+        let ambiguity = match (self.is_mixed, has_several) {
             (true, _) => Some(Ambiguity::SeveralTests),
             (_, true) => Some(Ambiguity::SeveralGroups),
             _ => None,
         };
-        doubt.or(group.doubt)
+        ambiguity.or(group.ambiguity)
     }
 
     /// Whether all servers in the test belong to one Raft group, as in most lab tests.
@@ -76,7 +76,7 @@ fn has_several_groups(name: &str) -> bool {
 #[derive(Debug, Default)]
 pub(crate) struct Runs {
     done: Vec<Run>,
-    now: Run,
+    current: Run,
     /// Number of unfinished tests, according to `go test` and to the course tester.
     open: [u32; 2],
     /// Whether the package failed, possibly without naming a test.
@@ -85,31 +85,32 @@ pub(crate) struct Runs {
     retired: SortedMap<u64, OldIncarnation>,
     /// Number of lines from retired servers.
     pub(crate) late: u64,
-    /// Number of runs and lines dropped because of `RUNS_MAX` and `GROUPS_MAX`.
-    pub(crate) left_out: u64,
+    /// Number of runs and lines dropped because of `MAX_RUNS` and `MAX_GROUPS`.
+    pub(crate) skipped: u64,
 }
 
 impl Runs {
     /// Routes a claim to its group in the current run.
-    pub(crate) fn take(&mut self, claim: &Claim<'_>, place: Place) {
+    pub(crate) fn process(&mut self, claim: &Claim<'_>, place: Place) {
         if self.is_late(claim) {
             self.late += 1;
             return;
         }
-        let Some(group) = self.group(claim) else {
-            self.left_out += 1;
+        let Some(group) = self.group_for(claim) else {
+            self.skipped += 1;
             return;
         };
-        if !group.take(claim, place) {
-            self.cut();
-            self.group(claim).map(|group| group.take(claim, place));
+        if !group.process(claim, place) {
+            self.finish_run();
+            self.group_for(claim)
+                .map(|group| group.process(claim, place));
         }
     }
 
-    fn group(&mut self, claim: &Claim<'_>) -> Option<&mut Group> {
+    fn group_for(&mut self, claim: &Claim<'_>) -> Option<&mut Group> {
         let key = hash(claim.group);
-        let groups = &mut self.now.groups;
-        let has_room = groups.len() < GROUPS_MAX || groups.contains_key(&key);
+        let groups = &mut self.current.groups;
+        let has_room = groups.len() < MAX_GROUPS || groups.contains_key(&key);
         has_room.then(|| groups.entry(key).or_insert_with(|| Group::new(claim.group)))
     }
 
@@ -118,7 +119,7 @@ impl Runs {
         let Some(incarnation) = claim.incarnation else {
             return false;
         };
-        let incarnation = name_of(claim.server, incarnation);
+        let incarnation = incarnation_key(claim.server, incarnation);
         // A new server may reuse the address of an old one.
         if claim.term == Some(0) && claim.commit.unwrap_or(0) == 0 {
             self.retired.remove(&incarnation);
@@ -127,103 +128,103 @@ impl Runs {
             return false;
         };
         // If the old server still receives messages, the earlier test is still running.
-        self.now.is_mixed |= old.still_receives(claim, false) && self.now.has_servers();
+        self.current.is_mixed |= old.still_receives(claim, false) && self.current.has_servers();
         true
     }
 
     /// Processes a line of test output.
-    pub(crate) fn test(&mut self, line: TestLine<'_>, place: Place) {
+    pub(crate) fn on_test_line(&mut self, line: TestLine<'_>, place: Place) {
         match line {
-            TestLine::Begins(name) => {
-                self.cut();
+            TestLine::Started(name) => {
+                self.finish_run();
                 // Subtest names contain a slash.
                 self.open[0] += u32::from(!name.contains('/'));
-                self.now.name = name.into();
+                self.current.name = name.into();
             }
-            TestLine::Waits => self.open[0] = self.open[0].max(2),
+            TestLine::Paused => self.open[0] = self.open[0].max(2),
             TestLine::Named(name) => {
                 self.open[1] += 1;
-                self.now.name = name.into();
+                self.current.name = name.into();
             }
-            TestLine::Ends { has_passed, name } => {
+            TestLine::Finished { has_passed, name } => {
                 let is_open = [name.is_some(), name.is_none() || !has_passed];
                 for (open, ends) in self.open.iter_mut().zip(is_open) {
                     *open = open.saturating_sub(u32::from(ends));
                 }
-                self.end(has_passed, name);
+                self.finish_test(has_passed, name);
             }
             TestLine::Skipped => {
                 self.open = self.open.map(|open| open.saturating_sub(1));
-                self.cut();
+                self.finish_run();
             }
-            TestLine::AllEnd { has_passed } => {
+            TestLine::PackageFinished { has_passed } => {
                 self.has_package_failed |= !has_passed;
                 self.open = [0; 2];
-                self.cut();
+                self.finish_run();
             }
             TestLine::Reason => {
-                self.newest().reason.get_or_insert(place);
+                self.latest_run().reason.get_or_insert(place);
             }
         }
-        self.now.is_mixed |= self.open.iter().any(|open| *open > 1);
+        self.current.is_mixed |= self.open.iter().any(|open| *open > 1);
     }
 
     /// Returns the run that a line of test output belongs to. It may arrive after the test ends.
-    fn newest(&mut self) -> &mut Run {
+    fn latest_run(&mut self) -> &mut Run {
         match self.done.last_mut() {
-            Some(last) if self.now.is_new() => last,
-            _ => &mut self.now,
+            Some(last) if self.current.is_empty() => last,
+            _ => &mut self.current,
         }
     }
 
-    fn end(&mut self, has_passed: bool, name: Option<&str>) {
-        let run = self.newest();
+    fn finish_test(&mut self, has_passed: bool, name: Option<&str>) {
+        let run = self.latest_run();
         run.has_passed = Some(has_passed && run.has_passed != Some(false));
         if let Some(name) = name.filter(|_| run.name.is_empty()) {
             run.name = name.into();
         }
-        self.cut();
+        self.finish_run();
     }
 
     /// Ends the current run unless it is empty.
-    pub(crate) fn cut(&mut self) {
-        if self.now.is_new() {
+    pub(crate) fn finish_run(&mut self) {
+        if self.current.is_empty() {
             return;
         }
-        let mut run = std::mem::take(&mut self.now);
+        let mut run = std::mem::take(&mut self.current);
         for group in run.groups.values_mut() {
             let all = group.take_incarnations().into_iter();
-            let named = all.map(|(server, old)| (name_of(&server, old.name()), old));
+            let named = all.map(|(server, old)| (incarnation_key(&server, old.name()), old));
             self.retired.extend(named);
             group.finish();
         }
-        if self.done.len() < RUNS_MAX {
+        if self.done.len() < MAX_RUNS {
             self.done.push(run);
         } else {
-            self.left_out += 1;
+            self.skipped += 1;
         }
     }
 
     /// Whether any test failed.
     pub(crate) fn has_failed(&self) -> bool {
-        self.has_package_failed || self.every().any(|run| run.has_passed() == Some(false))
+        self.has_package_failed || self.iter_all().any(|run| run.has_passed() == Some(false))
     }
 
     /// Returns the first line with the reason for a test failure.
     pub(crate) fn reason(&self) -> Option<Place> {
-        self.every().find_map(|run| run.reason)
+        self.iter_all().find_map(|run| run.reason)
     }
 
-    fn every(&self) -> impl Iterator<Item = &Run> {
-        self.done.iter().chain([&self.now])
+    fn iter_all(&self) -> impl Iterator<Item = &Run> {
+        self.done.iter().chain([&self.current])
     }
 
     /// Returns all runs that contain server output, in order.
-    pub(crate) fn all(&self) -> impl Iterator<Item = &Run> {
-        self.every().filter(|run| run.has_servers())
+    pub(crate) fn with_servers(&self) -> impl Iterator<Item = &Run> {
+        self.iter_all().filter(|run| run.has_servers())
     }
 }
 
-fn name_of(server: &[u8], incarnation: &[u8]) -> u64 {
+fn incarnation_key(server: &[u8], incarnation: &[u8]) -> u64 {
     hash(server).rotate_left(17) ^ hash(incarnation)
 }

@@ -10,7 +10,7 @@ pub(crate) enum Json<'a> {
     /// The state of a server.
     Claim(Box<Claim<'a>>),
     /// A state line without an incarnation ID, which cannot be checked.
-    Lifeless,
+    MissingIncarnation,
     /// A structured log message, to be parsed as text.
     Message(&'a [u8]),
     /// An unrecognized object.
@@ -19,56 +19,56 @@ pub(crate) enum Json<'a> {
 
 /// Reads the object at the start of `text`, and returns it with the text that follows. Passes the
 /// names of a state line's unknown fields to `unknown`. Returns `None` if the object is invalid.
-pub(crate) fn read<'a>(
+pub(crate) fn parse_json_line<'a>(
     text: &'a str,
     unknown: impl FnMut(&'a [u8]),
 ) -> Option<(Json<'a>, &'a str)> {
     let (object, rest) = Object::parse_prefix(text)?;
-    let json = match (object.raw("event"), object.raw("msg").and_then(name)) {
-        (Some(event), _) => core_event(event, &object).unwrap_or(Json::Other),
+    let json = match (object.raw("event"), object.raw("msg").and_then(parse_name)) {
+        (Some(event), _) => parse_etcd_event(event, &object).unwrap_or(Json::Other),
         (None, Some(message)) => Json::Message(message),
-        (None, None) => state_line(&object, unknown),
+        (None, None) => parse_state_line(&object, unknown),
     };
     Some((json, rest))
 }
 
-fn state_line<'a>(object: &Object<'a>, unknown: impl FnMut(&'a [u8])) -> Json<'a> {
+fn parse_state_line<'a>(object: &Object<'a>, unknown: impl FnMut(&'a [u8])) -> Json<'a> {
     let (mut claim, mut others) = (Claim::default(), Vec::new());
     for (key, value) in object.iter() {
-        match field(&mut claim, key, value) {
-            Field::Read => {}
-            Field::Wrong => return Json::Other,
-            Field::Unknown => others.push(key.as_bytes()),
+        match parse_field(&mut claim, key, value) {
+            FieldResult::Parsed => {}
+            FieldResult::Invalid => return Json::Other,
+            FieldResult::Unknown => others.push(key.as_bytes()),
         }
     }
     if claim.server.is_empty() || claim.term.is_none() {
         return Json::Other;
     }
     if claim.incarnation.is_none() {
-        return Json::Lifeless;
+        return Json::MissingIncarnation;
     }
     others.into_iter().take(4).for_each(unknown);
-    finish(claim, Source::State)
+    finish_claim(claim, Source::State)
 }
 
 /// The result of parsing a field.
-enum Field {
-    Read,
+enum FieldResult {
+    Parsed,
     Unknown,
-    Wrong,
+    Invalid,
 }
 
-fn field<'a>(claim: &mut Claim<'a>, key: &str, value: Raw<'a>) -> Field {
+fn parse_field<'a>(claim: &mut Claim<'a>, key: &str, value: Raw<'a>) -> FieldResult {
     let read = match key {
-        "id" => name(value).map(|name| claim.server = name),
-        "group" => name(value).map(|name| claim.group = name),
-        "life" => name(value).map(|incarnation| claim.incarnation = Some(incarnation)),
-        "vote" => name(value).map(|vote| claim.vote = Some(vote)),
-        "term" => number(value, &mut claim.term),
-        "commit" => number(value, &mut claim.commit),
-        "last" => number(value, &mut claim.last),
-        "applied" => number(value, &mut claim.applied),
-        "us" => number(value, &mut claim.us),
+        "id" => parse_name(value).map(|name| claim.server = name),
+        "group" => parse_name(value).map(|name| claim.group = name),
+        "life" => parse_name(value).map(|incarnation| claim.incarnation = Some(incarnation)),
+        "vote" => parse_name(value).map(|vote| claim.vote = Some(vote)),
+        "term" => parse_number(value, &mut claim.term),
+        "commit" => parse_number(value, &mut claim.commit),
+        "last" => parse_number(value, &mut claim.last),
+        "applied" => parse_number(value, &mut claim.applied),
+        "us" => parse_number(value, &mut claim.us),
         "leads" => value.scalar().map(|leads| claim.leads = Some(leads)),
         "log" => value.decode().map(|terms| claim.log.terms = terms),
         "sum" => {
@@ -76,18 +76,18 @@ fn field<'a>(claim: &mut Claim<'a>, key: &str, value: Raw<'a>) -> Field {
             Some(())
         }
         "event" | "msg" => Some(()),
-        _ => return Field::Unknown,
+        _ => return FieldResult::Unknown,
     };
-    read.map_or(Field::Wrong, |()| Field::Read)
+    read.map_or(FieldResult::Invalid, |()| FieldResult::Parsed)
 }
 
-fn name(value: Raw<'_>) -> Option<&[u8]> {
+fn parse_name(value: Raw<'_>) -> Option<&[u8]> {
     value.text().map(str::as_bytes)
 }
 
-fn number(value: Raw<'_>, place: &mut Option<u64>) -> Option<()> {
+fn parse_number(value: Raw<'_>, target: &mut Option<u64>) -> Option<()> {
     // Some implementations use -1 for "none".
-    *place = match value.text()? {
+    *target = match value.text()? {
         "-1" | "null" => None,
         _ => Some(value.scalar()?),
     };
@@ -95,22 +95,25 @@ fn number(value: Raw<'_>, place: &mut Option<u64>) -> Option<()> {
 }
 
 /// Completes a claim. Without a last index, the log is only known up to the start of its last term.
-fn finish(mut claim: Claim<'_>, source: Source) -> Json<'_> {
-    let begins = claim.log.terms.last().map_or(0, |(index, _)| *index);
-    claim.log.last = claim.last.unwrap_or(begins);
-    claim.log.check();
+fn finish_claim(mut claim: Claim<'_>, source: Source) -> Json<'_> {
+    let last_term_start = claim.log.terms.last().map_or(0, |(index, _)| *index);
+    claim.log.last = claim.last.unwrap_or(last_term_start);
+    claim.log.clear_if_invalid();
     Json::Claim(Box::new(Claim { source, ..claim }))
 }
 
 /// Parses an event from the etcd/raft state trace. Each event includes the node's state.
-fn core_event<'a>(event: Raw<'a>, line: &Object<'a>) -> Option<Json<'a>> {
+fn parse_etcd_event<'a>(event: Raw<'a>, line: &Object<'a>) -> Option<Json<'a>> {
     let event = event.object()?;
     let (kind, state) = (event.raw("name")?.text()?, event.raw("state")?);
     let mut claim = Claim::default();
     for (key, value) in line.iter() {
-        field(&mut claim, key, value);
+        parse_field(&mut claim, key, value);
     }
-    claim.server = event.raw("nid").and_then(name).unwrap_or(claim.server);
+    claim.server = event
+        .raw("nid")
+        .and_then(parse_name)
+        .unwrap_or(claim.server);
     claim.starts = kind == "InitState";
     // Events from before the state was loaded report term 0.
     if claim.starts || kind == "ApplyConfChange" {
@@ -120,22 +123,22 @@ fn core_event<'a>(event: Raw<'a>, line: &Object<'a>) -> Option<Json<'a>> {
         claim.leads = role.map(|role| role == "StateLeader");
         claim.last = event.get("log");
         for (key, value) in state.object().iter().flat_map(Object::iter) {
-            field(&mut claim, key, value);
+            parse_field(&mut claim, key, value);
         }
         let properties = event.raw("prop").and_then(Raw::object);
         if let Some(log) = properties.and_then(|properties| properties.raw("log")) {
-            field(&mut claim, "log", log);
+            parse_field(&mut claim, "log", log);
         }
     }
-    Some(finish(claim, Source::Core))
+    Some(finish_claim(claim, Source::Core))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn claim(text: &str) -> Option<Claim<'_>> {
-        match read(text, |_| {}) {
+    fn parse_claim(text: &str) -> Option<Claim<'_>> {
+        match parse_json_line(text, |_| {}) {
             Some((Json::Claim(claim), _)) => Some(*claim),
             _ => None,
         }
@@ -146,7 +149,7 @@ mod tests {
         let line = r#"{"us":4215000,"id":0,"life":"0xc000126000","term":3,"vote":-1,"leads":true,
             "commit":4,"last":6,"log":[[0,0],[1,1],[5,3]]}"#
             .replace("\n            ", "");
-        let state = claim(&line).expect("a state line");
+        let state = parse_claim(&line).expect("state line should parse");
         assert_eq!(
             (state.server, state.vote),
             (b"0".as_slice(), Some(b"-1".as_slice()))
@@ -156,11 +159,11 @@ mod tests {
             (Some(3), Some(4), Some(4_215_000))
         );
         assert_eq!(state.log.term(5), Some(3));
-        assert!(claim(&line.replace("\"term\":3", "\"term\":\"x\"")).is_none());
-        assert!(claim(&line.replace("[5,3]", "[5]")).is_none());
-        assert!(claim(&line.replace("\"id\":0,", "")).is_none());
-        let lifeless = line.replace("\"life\":\"0xc000126000\",", "");
-        assert!(claim(&lifeless).is_none());
+        assert!(parse_claim(&line.replace("\"term\":3", "\"term\":\"x\"")).is_none());
+        assert!(parse_claim(&line.replace("[5,3]", "[5]")).is_none());
+        assert!(parse_claim(&line.replace("\"id\":0,", "")).is_none());
+        let no_incarnation = line.replace("\"life\":\"0xc000126000\",", "");
+        assert!(parse_claim(&no_incarnation).is_none());
     }
 
     #[test]
@@ -168,11 +171,11 @@ mod tests {
         let line = r#"{"event":{"name":"BecomeLeader","nid":"2","state":{"term":2,"vote":"2",
             "commit":5},"role":"StateLeader","log":5,"conf":[["1","2","3"],[]]}}"#
             .replace("\n            ", "");
-        let event = claim(&line).expect("an event");
+        let event = parse_claim(&line).expect("event should parse");
         assert_eq!((event.server, event.term), (b"2".as_slice(), Some(2)));
         assert_eq!((event.leads, event.last), (Some(true), Some(5)));
         let line = line.replace("BecomeLeader", "InitState");
-        let start = claim(&line).expect("a start");
+        let start = parse_claim(&line).expect("start event should parse");
         assert!(start.starts && start.term.is_none() && start.last.is_none());
     }
 }

@@ -4,26 +4,26 @@
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum TestLine<'a> {
     /// Go starts a test.
-    Begins(&'a str),
+    Started(&'a str),
     /// Go pauses the test to run it in parallel with others.
-    Waits,
+    Paused,
     /// The tester prints the name of the running test.
     Named(&'a str),
     /// A test ends. Only `go test` includes the name.
-    Ends {
+    Finished {
         has_passed: bool,
         name: Option<&'a str>,
     },
     /// A test is skipped.
     Skipped,
     /// The package's tests have finished.
-    AllEnd { has_passed: bool },
+    PackageFinished { has_passed: bool },
     /// The reason for a test failure.
     Reason,
 }
 
 /// Substrings that identify the reason for a test failure.
-const REASONS: [&str; 7] = [
+const FAILURE_MARKERS: [&str; 7] = [
     "apply error",
     "failed to reach agreement",
     "test timed out",
@@ -34,15 +34,15 @@ const REASONS: [&str; 7] = [
 ];
 
 /// Parses a line of test output, which may be preceded by unrelated text.
-pub(crate) fn read(text: &str) -> Option<TestLine<'_>> {
-    let after = |words: &str| {
-        let (_, after) = text.split_once(words)?;
+pub(crate) fn parse_test_line(text: &str) -> Option<TestLine<'_>> {
+    let after = |marker: &str| {
+        let (_, after) = text.split_once(marker)?;
         after.split_whitespace().next()
     };
-    let ends = |has_passed, name| TestLine::Ends { has_passed, name };
+    let ends = |has_passed, name| TestLine::Finished { has_passed, name };
     if text.contains("=== ") {
-        let begins = after("=== RUN").map(TestLine::Begins);
-        return begins.or_else(|| after("=== PAUSE").map(|_| TestLine::Waits));
+        let begins = after("=== RUN").map(TestLine::Started);
+        return begins.or_else(|| after("=== PAUSE").map(|_| TestLine::Paused));
     }
     if text.contains("--- ") {
         if after("--- SKIP:").is_some() {
@@ -64,12 +64,12 @@ pub(crate) fn read(text: &str) -> Option<TestLine<'_>> {
             return Some(TestLine::Named(title.0.trim()));
         }
     }
-    if REASONS.iter().any(|words| text.contains(words)) {
+    if FAILURE_MARKERS.iter().any(|marker| text.contains(marker)) {
         return Some(TestLine::Reason);
     }
     match text.split_whitespace().next()? {
-        "ok" | "PASS" => Some(TestLine::AllEnd { has_passed: true }),
-        "FAIL" => Some(TestLine::AllEnd { has_passed: false }),
+        "ok" | "PASS" => Some(TestLine::PackageFinished { has_passed: true }),
+        "FAIL" => Some(TestLine::PackageFinished { has_passed: false }),
         _ => None,
     }
 }
@@ -80,10 +80,10 @@ mod tests {
 
     #[test]
     fn parses_test_output_lines() {
-        let ends = |has_passed, name| Some(TestLine::Ends { has_passed, name });
+        let ends = |has_passed, name| Some(TestLine::Finished { has_passed, name });
         let lines = [
-            ("=== RUN   TestA3A", Some(TestLine::Begins("TestA3A"))),
-            ("=== PAUSE TestA3A", Some(TestLine::Waits)),
+            ("=== RUN   TestA3A", Some(TestLine::Started("TestA3A"))),
+            ("=== PAUSE TestA3A", Some(TestLine::Paused)),
             ("=== CONT  TestA3A", None),
             ("--- PASS: TestA3A (3.10s)", ends(true, Some("TestA3A"))),
             ("x --- FAIL: TestA3A (3.10s)", ends(false, Some("TestA3A"))),
@@ -98,12 +98,12 @@ mod tests {
             ),
             (
                 "FAIL\tlab/raft\t3.1s",
-                Some(TestLine::AllEnd { has_passed: false }),
+                Some(TestLine::PackageFinished { has_passed: false }),
             ),
             ("S1 waits ... and fails", None),
         ];
-        for (line, known) in lines {
-            assert_eq!(read(line), known, "{line}");
+        for (line, expected) in lines {
+            assert_eq!(parse_test_line(line), expected, "{line}");
         }
     }
 }

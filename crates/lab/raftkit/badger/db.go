@@ -50,24 +50,24 @@ type DB struct {
 }
 
 var (
-	opening sync.Mutex
-	folders = map[string]*DB{}
+	openMutex sync.Mutex
+	databases = map[string]*DB{}
 )
 
 func Open(options Options) (*DB, error) {
-	opening.Lock()
-	defer opening.Unlock()
+	openMutex.Lock()
+	defer openMutex.Unlock()
 	if _, err := os.Stat(options.Dir); err != nil {
 		// Removing the directory deletes the database.
-		delete(folders, options.Dir)
+		delete(databases, options.Dir)
 		if err := os.MkdirAll(options.Dir, os.ModePerm); err != nil {
 			return nil, err
 		}
 	}
-	if folders[options.Dir] == nil {
-		folders[options.Dir] = &DB{commits: map[string]uint64{}}
+	if databases[options.Dir] == nil {
+		databases[options.Dir] = &DB{commits: map[string]uint64{}}
 	}
-	return folders[options.Dir], nil
+	return databases[options.Dir], nil
 }
 
 func (db *DB) Close() error { return nil }
@@ -119,8 +119,8 @@ func (db *DB) IngestExternalFiles(files []*os.File) (int, error) {
 			rows = append(rows, newRow(parts[0], parts[1], nil, 0))
 		}
 	}
-	raftkit.WriteToDisk(true)
-	raftkit.NeedsPower(db)
+	raftkit.SimulateDiskWrite(true)
+	raftkit.ExitIfPoweredOff(db)
 	db.mutex.Lock()
 	defer db.mutex.Unlock()
 	db.version++
@@ -130,7 +130,7 @@ func (db *DB) IngestExternalFiles(files []*os.File) (int, error) {
 		db.rows = db.rows.with(added)
 		changed = append(changed, raftkit.Row{Key: added.key, Value: added.value})
 	}
-	raftkit.RowsChange(db, changed)
+	raftkit.RowsChanged(db, changed)
 	return len(files), nil
 }
 

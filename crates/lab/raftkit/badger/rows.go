@@ -6,15 +6,15 @@ import (
 	"raftkit"
 )
 
-// A row is a node of a treap: keys in before are smaller, keys in after are larger, and no node has
+// A row is a node of a treap: keys in left are smaller, keys in right are larger, and no node has
 // a lower priority than its descendants. Pseudorandom priorities keep the tree balanced.
 //
 // Rows are immutable once they are in a tree. An update copies the path to the row, so a root
 // pointer is a snapshot of the whole database.
 type row struct {
 	*content
-	before, after *row
-	digest        raftkit.Digest // covers the whole subtree
+	left, right *row
+	digest      raftkit.Digest // covers the whole subtree
 }
 
 // content is the data shared by all copies of a row.
@@ -28,19 +28,19 @@ type content struct {
 func newRow(key, value, userMeta []byte, version uint64) *row {
 	priority := priorityOf(key)
 	// CRCs are linear, so those of similar rows could cancel each other in a sum.
-	checksum := mixed(crc32.Update(priority, crc32.IEEETable, value))
+	checksum := mixHash(crc32.Update(priority, crc32.IEEETable, value))
 	return &row{content: &content{key, value, userMeta, version, priority, checksum}}
 }
 
-// summed recomputes the digest of a new row and returns the row.
-func (r *row) summed() *row {
-	r.digest = r.before.total().Plus(r.own()).Plus(r.after.total())
+// updateDigest recomputes the digest of a new row and returns the row.
+func (r *row) updateDigest() *row {
+	r.digest = r.left.subtreeDigest().Plus(r.ownDigest()).Plus(r.right.subtreeDigest())
 	return r
 }
 
-func (r *row) own() raftkit.Digest { return raftkit.Digest{Keys: 1, Sum: r.checksum} }
+func (r *row) ownDigest() raftkit.Digest { return raftkit.Digest{Keys: 1, Sum: r.checksum} }
 
-func (r *row) total() raftkit.Digest {
+func (r *row) subtreeDigest() raftkit.Digest {
 	if r == nil {
 		return raftkit.Digest{}
 	}
@@ -51,9 +51,9 @@ func (r *row) total() raftkit.Digest {
 func (r *row) digestBefore(key []byte) (digest raftkit.Digest) {
 	for r != nil {
 		if bytes.Compare(key, r.key) <= 0 {
-			r = r.before
+			r = r.left
 		} else {
-			digest, r = digest.Plus(r.before.total()).Plus(r.own()), r.after
+			digest, r = digest.Plus(r.left.subtreeDigest()).Plus(r.ownDigest()), r.right
 		}
 	}
 	return digest
@@ -65,10 +65,10 @@ func priorityOf(key []byte) uint32 {
 	for _, b := range key {
 		hash = (hash ^ uint32(b)) * 16777619
 	}
-	return mixed(hash)
+	return mixHash(hash)
 }
 
-func mixed(hash uint32) uint32 {
+func mixHash(hash uint32) uint32 {
 	hash = (hash ^ hash>>15) * 0x2c1b3c6d
 	return hash ^ hash>>13
 }
@@ -77,9 +77,9 @@ func (r *row) get(key []byte) *row {
 	for r != nil {
 		switch order := bytes.Compare(key, r.key); {
 		case order < 0:
-			r = r.before
+			r = r.left
 		case order > 0:
-			r = r.after
+			r = r.right
 		default:
 			return r
 		}
@@ -90,24 +90,24 @@ func (r *row) get(key []byte) *row {
 // with returns a tree that contains added, replacing any row with the same key.
 func (r *row) with(added *row) *row {
 	if r == nil {
-		return added.summed()
+		return added.updateDigest()
 	}
 	order := bytes.Compare(added.key, r.key)
 	switch {
 	case order == 0:
-		added.before, added.after = r.before, r.after
-		return added.summed()
+		added.left, added.right = r.left, r.right
+		return added.updateDigest()
 	case added.priority > r.priority:
-		added.before, added.after = r.split(added.key)
-		return added.summed()
+		added.left, added.right = r.split(added.key)
+		return added.updateDigest()
 	}
 	changed := *r
 	if order < 0 {
-		changed.before = r.before.with(added)
+		changed.left = r.left.with(added)
 	} else {
-		changed.after = r.after.with(added)
+		changed.right = r.right.with(added)
 	}
-	return changed.summed()
+	return changed.updateDigest()
 }
 
 // split returns the trees of the rows before and after key, which must not be present.
@@ -117,11 +117,11 @@ func (r *row) split(key []byte) (before, after *row) {
 	}
 	changed := *r
 	if bytes.Compare(key, r.key) < 0 {
-		before, changed.before = r.before.split(key)
-		return before, changed.summed()
+		before, changed.left = r.left.split(key)
+		return before, changed.updateDigest()
 	}
-	changed.after, after = r.after.split(key)
-	return changed.summed(), after
+	changed.right, after = r.right.split(key)
+	return changed.updateDigest(), after
 }
 
 func (r *row) without(key []byte) *row {
@@ -136,13 +136,13 @@ func (r *row) remove(key []byte) *row {
 	changed := *r
 	switch order := bytes.Compare(key, r.key); {
 	case order < 0:
-		changed.before = r.before.remove(key)
+		changed.left = r.left.remove(key)
 	case order > 0:
-		changed.after = r.after.remove(key)
+		changed.right = r.right.remove(key)
 	default:
-		return join(r.before, r.after)
+		return join(r.left, r.right)
 	}
-	return changed.summed()
+	return changed.updateDigest()
 }
 
 // join merges two trees. All keys in before must be less than those in after.
@@ -155,31 +155,31 @@ func join(before, after *row) *row {
 	}
 	if before.priority > after.priority {
 		changed := *before
-		changed.after = join(before.after, after)
-		return changed.summed()
+		changed.right = join(before.right, after)
+		return changed.updateDigest()
 	}
 	changed := *after
-	changed.before = join(before, after.before)
-	return changed.summed()
+	changed.left = join(before, after.left)
+	return changed.updateDigest()
 }
 
 // A cursor iterates over a tree in key order.
 type cursor struct {
-	// waiting is the stack of rows to visit. Each row is visited before its later subtree.
-	waiting   []*row
+	// stack is the stack of rows to visit. Each row is visited before its later subtree.
+	stack     []*row
 	isReverse bool
 }
 
 // seek positions the cursor at key, or at the next key in iteration order. An empty key rewinds it.
 func (c *cursor) seek(r *row, key []byte) {
-	c.waiting = c.waiting[:0]
+	c.stack = c.stack[:0]
 	for r != nil {
 		order := bytes.Compare(r.key, key)
 		if c.isReverse {
 			order = -order
 		}
 		if len(key) == 0 || order >= 0 {
-			c.waiting = append(c.waiting, r)
+			c.stack = append(c.stack, r)
 			r = c.earlier(r)
 		} else {
 			r = c.later(r)
@@ -189,28 +189,28 @@ func (c *cursor) seek(r *row, key []byte) {
 
 // next returns the next row, or nil at the end.
 func (c *cursor) next() *row {
-	if len(c.waiting) == 0 {
+	if len(c.stack) == 0 {
 		return nil
 	}
-	last := len(c.waiting) - 1
-	found := c.waiting[last]
-	c.waiting = c.waiting[:last]
+	last := len(c.stack) - 1
+	found := c.stack[last]
+	c.stack = c.stack[:last]
 	for r := c.later(found); r != nil; r = c.earlier(r) {
-		c.waiting = append(c.waiting, r)
+		c.stack = append(c.stack, r)
 	}
 	return found
 }
 
 func (c *cursor) earlier(r *row) *row {
 	if c.isReverse {
-		return r.after
+		return r.right
 	}
-	return r.before
+	return r.left
 }
 
 func (c *cursor) later(r *row) *row {
 	if c.isReverse {
-		return r.before
+		return r.left
 	}
-	return r.after
+	return r.right
 }

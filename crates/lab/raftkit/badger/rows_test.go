@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// keysOf returns the keys of a tree in iteration order, starting at from.
-func keysOf(r *row, from string, isReverse bool) []string {
+// collectKeys returns the keys of a tree in iteration order, starting at from.
+func collectKeys(r *row, from string, isReverse bool) []string {
 	all := cursor{isReverse: isReverse}
 	all.seek(r, []byte(from))
 	keys := []string{}
@@ -43,31 +43,31 @@ func TestRowsMatchSortedMap(t *testing.T) {
 			want = append(want, key)
 		}
 		sort.Strings(want)
-		if got := keysOf(rows, "", false); !slices.Equal(got, want) {
-			t.Fatalf("step %d: %v, and not %v", step, got, want)
+		if got := collectKeys(rows, "", false); !slices.Equal(got, want) {
+			t.Fatalf("step %d: got %v, want %v", step, got, want)
 		}
-		if got := keysOf(snapshot, "", false); !slices.Equal(got, old) {
-			t.Fatalf("step %d: a snapshot has changed to %v", step, got)
+		if got := collectKeys(snapshot, "", false); !slices.Equal(got, old) {
+			t.Fatalf("step %d: snapshot changed to %v", step, got)
 		}
 		at := sort.SearchStrings(want, key)
 		var digest raftkit.Digest
 		for _, key := range want[:at] {
-			digest = digest.Plus(newRow([]byte(key), []byte(key), nil, 0).own())
+			digest = digest.Plus(newRow([]byte(key), []byte(key), nil, 0).ownDigest())
 		}
 		if got := rows.digestBefore([]byte(key)); got != digest {
-			t.Fatalf("before %s: %v, and not %v", key, got, digest)
+			t.Fatalf("before %s: got %v, want %v", key, got, digest)
 		}
-		if got := keysOf(rows, key, false); !slices.Equal(got, want[at:]) {
-			t.Fatalf("from %s on: %v", key, got)
+		if got := collectKeys(rows, key, false); !slices.Equal(got, want[at:]) {
+			t.Fatalf("forward scan from %s: got %v", key, got)
 		}
 		if at < len(want) && want[at] == key {
 			at++
 		}
 		slices.Reverse(want[:at])
-		if got := keysOf(rows, key, true); !slices.Equal(got, want[:at]) {
-			t.Fatalf("from %s back: %v", key, got)
+		if got := collectKeys(rows, key, true); !slices.Equal(got, want[:at]) {
+			t.Fatalf("reverse scan from %s: got %v", key, got)
 		}
-		snapshot, old = rows, keysOf(rows, "", false)
+		snapshot, old = rows, collectKeys(rows, "", false)
 	}
 }
 

@@ -58,7 +58,7 @@ func (txn *Txn) Get(key []byte) (*Item, error) {
 // view returns the transaction's snapshot with its pending writes applied.
 func (txn *Txn) view() *row {
 	for ; txn.merged < len(txn.writes); txn.merged++ {
-		txn.rows = txn.writes[txn.merged].write(txn.rows, txn.version)
+		txn.rows = txn.writes[txn.merged].applyTo(txn.rows, txn.version)
 	}
 	return txn.rows
 }
@@ -92,13 +92,14 @@ func (txn *Txn) SetEntry(entry *Entry) error {
 	return nil
 }
 
-// write returns a tree with the entry applied. It copies the data, because the entry may change
+// applyTo returns a tree with the entry applied. It copies the data, because the entry may change
 // later.
-func (e *Entry) write(rows *row, version uint64) *row {
+func (e *Entry) applyTo(rows *row, version uint64) *row {
 	if e.isDeleted {
 		return rows.without(e.Key)
 	}
-	return rows.with(newRow(copyOf(e.Key), copyOf(e.Value), copyOf(e.UserMeta), version))
+	return rows.with(newRow(cloneBytes(e.Key), cloneBytes(e.Value), cloneBytes(e.UserMeta),
+		version))
 }
 
 // Commit applies the transaction's writes. Like Badger, it appends a version to each entry's key,
@@ -111,10 +112,10 @@ func (txn *Txn) Commit() error {
 	if len(txn.writes) == 0 {
 		return nil
 	}
-	db, writes := txn.db, newestOfEachKey(txn.writes)
+	db, writes := txn.db, dedupWrites(txn.writes)
 	txn.writes = nil
-	raftkit.WriteToDisk(slices.ContainsFunc(writes, db.isChangedBy))
-	raftkit.NeedsPower(db)
+	raftkit.SimulateDiskWrite(slices.ContainsFunc(writes, db.isChangedBy))
+	raftkit.ExitIfPoweredOff(db)
 	db.mutex.Lock()
 	defer db.mutex.Unlock()
 	for _, key := range txn.reads {
@@ -131,16 +132,16 @@ func (txn *Txn) Commit() error {
 		if db.updaters > 1 {
 			db.commits[string(entry.Key)] = db.version
 		}
-		db.rows = entry.write(db.rows, db.version)
+		db.rows = entry.applyTo(db.rows, db.version)
 		entry.Key = binary.BigEndian.AppendUint64(slices.Clip(entry.Key), math.MaxUint64-db.version)
 	}
-	raftkit.RowsChange(db, changed)
-	raftkit.Commits(db, changed)
+	raftkit.RowsChanged(db, changed)
+	raftkit.RowsCommitted(db, changed)
 	return nil
 }
 
-// newestOfEachKey keeps only the last write to each key, sorted by key.
-func newestOfEachKey(writes []*Entry) []*Entry {
+// dedupWrites keeps only the last write to each key, sorted by key.
+func dedupWrites(writes []*Entry) []*Entry {
 	slices.Reverse(writes)
 	slices.SortStableFunc(writes, func(a, b *Entry) int { return bytes.Compare(a.Key, b.Key) })
 	return slices.CompactFunc(writes, func(a, b *Entry) bool { return bytes.Equal(a.Key, b.Key) })
@@ -176,4 +177,4 @@ func (txn *Txn) Discard() {
 	}
 }
 
-func copyOf(bytes []byte) []byte { return append([]byte{}, bytes...) }
+func cloneBytes(bytes []byte) []byte { return append([]byte{}, bytes...) }

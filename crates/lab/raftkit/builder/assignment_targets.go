@@ -7,64 +7,64 @@ import (
 )
 
 // addOwners records the fields reachable from a type, including those of nested types.
-func (h *assignmentHooks) addOwners(of types.Type) {
-	if h.seen[of] {
+func (h *assignmentHooks) addOwners(typ types.Type) {
+	if h.seen[typ] {
 		return
 	}
-	h.seen[of] = true
-	switch of := unalias(of).(type) {
+	h.seen[typ] = true
+	switch typ := unalias(typ).(type) {
 	case *types.Pointer:
-		h.addOwners(of.Elem())
+		h.addOwners(typ.Elem())
 	case *types.Slice:
-		h.addOwners(of.Elem())
+		h.addOwners(typ.Elem())
 	case *types.Array:
-		h.addOwners(of.Elem())
+		h.addOwners(typ.Elem())
 	case *types.Map:
-		h.addOwners(of.Elem())
+		h.addOwners(typ.Elem())
 	case *types.Named:
-		inner, ok := of.Underlying().(*types.Struct)
-		switch name := of.Obj().Name(); {
+		inner, ok := typ.Underlying().(*types.Struct)
+		switch name := typ.Obj().Name(); {
 		case name == "Persister":
 		case ok:
 			h.addFields(inner, name)
-		case types.IsInterface(of):
-			h.addImplementations(of.Underlying().(*types.Interface))
+		case types.IsInterface(typ):
+			h.addImplementations(typ.Underlying().(*types.Interface))
 		default:
-			h.addOwners(of.Underlying())
+			h.addOwners(typ.Underlying())
 		}
 	case *types.Struct:
-		h.addFields(of, "struct")
+		h.addFields(typ, "struct")
 	}
 }
 
 // addImplementations adds the student's types that implement a non-empty interface.
-func (h *assignmentHooks) addImplementations(of *types.Interface) {
-	scope := h.types.home.Scope()
+func (h *assignmentHooks) addImplementations(iface *types.Interface) {
+	scope := h.types.pkg.Scope()
 	for _, name := range scope.Names() {
 		named, ok := scope.Lookup(name).(*types.TypeName)
-		if ok && of.NumMethods() > 0 && types.Implements(types.NewPointer(named.Type()), of) {
+		if ok && iface.NumMethods() > 0 && types.Implements(types.NewPointer(named.Type()), iface) {
 			h.addOwners(named.Type())
 		}
 	}
 }
 
-func (h *assignmentHooks) addFields(of *types.Struct, owner string) {
-	for i := 0; i < of.NumFields(); i++ {
-		if field := origin(of.Field(i)); h.owners[field] == "" {
+func (h *assignmentHooks) addFields(typ *types.Struct, owner string) {
+	for i := 0; i < typ.NumFields(); i++ {
+		if field := origin(typ.Field(i)); h.owners[field] == "" {
 			h.owners[field] = owner
-			h.addOwners(of.Field(i).Type())
+			h.addOwners(typ.Field(i).Type())
 		}
 	}
 }
 
 // unalias resolves type aliases. This file must compile with Go 1.16, which has no types.Alias.
-func unalias(of types.Type) types.Type {
+func unalias(typ types.Type) types.Type {
 	for {
-		alias, ok := of.(interface{ Rhs() types.Type })
+		alias, ok := typ.(interface{ Rhs() types.Type })
 		if !ok {
-			return of
+			return typ
 		}
-		of = alias.Rhs()
+		typ = alias.Rhs()
 	}
 }
 
@@ -84,16 +84,17 @@ func (h *assignmentHooks) field(name *ast.Ident) types.Object {
 	return nil
 }
 
-// readByGetState returns the fields that GetState reads, directly or through other methods. These
-// fields determine the term and the role.
-func (h *assignmentHooks) readByGetState(syntax []*ast.File, server string) map[types.Object]bool {
+// fieldsReadByGetState returns the fields that GetState reads, directly or through other methods.
+// These fields determine the term and the role.
+func (h *assignmentHooks) fieldsReadByGetState(syntax []*ast.File,
+	server string) map[types.Object]bool {
 	bodies := map[types.Object]*ast.BlockStmt{}
 	var todo []types.Object
 	for _, file := range syntax {
 		for _, function := range functionsOf(file) {
 			defined := h.types.Defs[function.Name]
 			bodies[defined] = function.Body
-			if function.Name.Name == "GetState" && receiver(function) == server {
+			if function.Name.Name == "GetState" && receiverType(function) == server {
 				todo = append(todo, defined)
 			}
 		}
@@ -133,9 +134,9 @@ func (h *assignmentHooks) addTarget(target ast.Expr, found *assignment) {
 			at, isElement = inner.X, true
 		case *ast.StarExpr:
 			if name == "" {
-				name = h.wholePart(inner)
+				name = h.replacedStructName(inner)
 			}
-			if at = h.pointedTo(inner.X); at == nil {
+			if at = h.pointee(inner.X); at == nil {
 				at = inner.X
 			}
 		case *ast.SelectorExpr:
@@ -183,7 +184,7 @@ func (h *assignmentHooks) findPointers(syntax []*ast.File) map[types.Object]ast.
 			}
 			for i, left := range set.Lhs {
 				name, _ := left.(*ast.Ident)
-				target := h.pointedTo(set.Rhs[i])
+				target := h.pointee(set.Rhs[i])
 				if variable := h.types.Defs[name]; variable != nil && h.isBasic(target) {
 					found[variable] = target
 				}
@@ -202,9 +203,9 @@ func (h *assignmentHooks) isBasic(value ast.Expr) bool {
 	return ok
 }
 
-// pointedTo returns rf.role for &rf.role, looking through conversions and pointer variables. It
+// pointee returns rf.role for &rf.role, looking through conversions and pointer variables. It
 // returns nil for any other expression.
-func (h *assignmentHooks) pointedTo(pointer ast.Expr) ast.Expr {
+func (h *assignmentHooks) pointee(pointer ast.Expr) ast.Expr {
 	switch pointer := pointer.(type) {
 	case *ast.UnaryExpr:
 		if pointer.Op == token.AND {
@@ -212,7 +213,7 @@ func (h *assignmentHooks) pointedTo(pointer ast.Expr) ast.Expr {
 		}
 	case *ast.CallExpr:
 		if h.isConversion(pointer) {
-			return h.pointedTo(pointer.Args[0])
+			return h.pointee(pointer.Args[0])
 		}
 	case *ast.Ident:
 		return h.pointers[h.types.Uses[pointer]]
@@ -224,8 +225,8 @@ func (h *assignmentHooks) isConversion(call *ast.CallExpr) bool {
 	return len(call.Args) == 1 && h.types.Types[call.Fun].IsType()
 }
 
-// wholePart names a nested struct that is replaced as a whole: "Log." for "*l = Log{}".
-func (h *assignmentHooks) wholePart(star *ast.StarExpr) string {
+// replacedStructName names a nested struct that is replaced as a whole: "Log." for "*l = Log{}".
+func (h *assignmentHooks) replacedStructName(star *ast.StarExpr) string {
 	named, ok := h.types.TypeOf(star).(*types.Named)
 	if !ok {
 		return ""
@@ -264,8 +265,8 @@ func (h *assignmentHooks) followsPointer(target ast.Expr) bool {
 		case *ast.ParenExpr:
 			target = at.X
 		case *ast.SelectorExpr:
-			if of := h.types.TypeOf(at.X); of != nil {
-				if _, ok := of.Underlying().(*types.Pointer); ok {
+			if typ := h.types.TypeOf(at.X); typ != nil {
+				if _, ok := typ.Underlying().(*types.Pointer); ok {
 					return true
 				}
 			}
@@ -279,15 +280,15 @@ func (h *assignmentHooks) followsPointer(target ast.Expr) bool {
 }
 
 // canHoldEntries reports whether the elements of a type could be log entries or per-term votes.
-func canHoldEntries(of types.Type) bool {
+func canHoldEntries(typ types.Type) bool {
 	var element types.Type
-	switch of := of.Underlying().(type) {
+	switch typ := typ.Underlying().(type) {
 	case *types.Pointer:
-		return canHoldEntries(of.Elem())
+		return canHoldEntries(typ.Elem())
 	case *types.Slice:
-		element = of.Elem()
+		element = typ.Elem()
 	case *types.Array:
-		element = of.Elem()
+		element = typ.Elem()
 	default:
 		return true
 	}

@@ -14,8 +14,8 @@ type assignment struct {
 	line   string   // raft.go:202
 	fields []string // Raft.votedFor
 	to     string   // a variable that points to the server or into it, or "nil"
-	// isFirst is true if the statement runs only in Make.
-	isFirst bool
+	// onlyInMake is true if the statement runs only in Make.
+	onlyInMake bool
 }
 
 // assignments holds all assignments in the student's package.
@@ -25,14 +25,14 @@ type assignments struct {
 	elements []string // the element names of an entry that is not a struct
 }
 
-// table generates a source file for package raftkit that lists the assignments.
-func (a assignments) table() string {
+// generateSource generates a source file for package raftkit that lists the assignments.
+func (a assignments) generateSource() string {
 	text := fmt.Sprintf("package raftkit\n\nfunc init() {\n\tVoteField = %q\n", " "+a.vote+" ")
 	text += fmt.Sprintf("\tEntryElements = %#v\n", a.elements)
 	text += "\tAssignments = []Assignment{\n"
-	for _, one := range a.all {
-		fields := " " + strings.Join(one.fields, " ") + " "
-		text += fmt.Sprintf("\t\t{%q, %q, %t},\n", one.line, fields, one.isFirst)
+	for _, item := range a.all {
+		fields := " " + strings.Join(item.fields, " ") + " "
+		text += fmt.Sprintf("\t\t{%q, %q, %t},\n", item.line, fields, item.onlyInMake)
 	}
 	return text + "\t}\n}\n"
 }
@@ -49,14 +49,14 @@ func hookAssignments(files []*sourceFile, server string) assignments {
 	}
 	h := &assignmentHooks{types: checkTypes(files[0].set, syntax),
 		owners: map[types.Object]string{}, seen: map[types.Type]bool{}}
-	if h.types == nil || h.types.home.Scope().Lookup(server) == nil {
+	if h.types == nil || h.types.pkg.Scope().Lookup(server) == nil {
 		return assignments{}
 	}
-	h.addOwners(h.types.home.Scope().Lookup(server).Type())
-	h.isRead = h.readByGetState(syntax, server)
+	h.addOwners(h.types.pkg.Scope().Lookup(server).Type())
+	h.isRead = h.fieldsReadByGetState(syntax, server)
 	h.isAwaited = h.findAwaited(syntax)
 	h.signals = h.findSignals(files)
-	h.first = findOnlyInMake(syntax)
+	h.makeOnly = findMakeOnlyCode(syntax)
 	h.pointers = h.findPointers(syntax)
 	for _, f := range files {
 		if !f.isTest() {
@@ -74,7 +74,7 @@ type assignmentHooks struct {
 	// isAwaited is the set of timer and time fields that the code waits on.
 	isAwaited map[types.Object]bool
 	signals   *timerSignals
-	first     *onlyInMake
+	makeOnly  *makeOnlyCode
 	// pointers maps each variable that points to a basic value to its target.
 	pointers map[types.Object]ast.Expr
 	all      []assignment
@@ -83,7 +83,7 @@ type assignmentHooks struct {
 // typeInfo holds the type checker's results for the student's package.
 type typeInfo struct {
 	types.Info
-	home *types.Package
+	pkg *types.Package
 }
 
 // checkTypes type-checks a package without loading its imports. Imported declarations remain
@@ -97,27 +97,27 @@ func checkTypes(set *token.FileSet, syntax []*ast.File) *typeInfo {
 		Uses:  map[*ast.Ident]types.Object{},
 		Defs:  map[*ast.Ident]types.Object{},
 	}}
-	config := types.Config{Importer: onlyAtomic{}, Error: func(error) {}}
-	checked.home, _ = config.Check(syntax[0].Name.Name, set, syntax, &checked.Info)
-	if checked.home == nil {
+	config := types.Config{Importer: atomicImporter{}, Error: func(error) {}}
+	checked.pkg, _ = config.Check(syntax[0].Name.Name, set, syntax, &checked.Info)
+	if checked.pkg == nil {
 		return nil
 	}
 	return checked
 }
 
-// onlyAtomic is an importer that provides only the types of sync/atomic.
-type onlyAtomic struct{}
+// atomicImporter is an importer that provides only the types of sync/atomic.
+type atomicImporter struct{}
 
-func (onlyAtomic) Import(path string) (*types.Package, error) {
+func (atomicImporter) Import(path string) (*types.Package, error) {
 	if path != "sync/atomic" {
 		return nil, errors.New("not read")
 	}
 	atomic := types.NewPackage(path, "atomic")
 	names := []string{"Bool", "Int32", "Int64", "Uint32", "Uint64", "Uintptr", "Value"}
 	for _, name := range names {
-		of := types.NewTypeName(token.NoPos, atomic, name, nil)
-		types.NewNamed(of, types.NewStruct(nil, nil), nil)
-		atomic.Scope().Insert(of)
+		typ := types.NewTypeName(token.NoPos, atomic, name, nil)
+		types.NewNamed(typ, types.NewStruct(nil, nil), nil)
+		atomic.Scope().Insert(typ)
 	}
 	atomic.MarkComplete()
 	return atomic, nil
@@ -128,14 +128,14 @@ func (h *assignmentHooks) hookFile(f *sourceFile) {
 	ast.Inspect(f.syntax, func(node ast.Node) bool {
 		switch node := node.(type) {
 		case *ast.CommClause:
-			if found := h.inStatement(node.Comm); found != nil {
+			if found := h.statementAssignment(node.Comm); found != nil {
 				f.insert(node.Colon+1, " raftkit.Assigned("+h.add(f, node, found)+"); ")
 			}
 			h.hookSignal(f, node.Comm, node.Colon+1, " %s; ")
 		case *ast.IfStmt:
-			h.hookHead(f, node, node.Cond, node.Body, node.Init)
+			h.hookHeader(f, node, node.Cond, node.Body, node.Init)
 		case *ast.ForStmt:
-			h.hookHead(f, node, node.Cond, node.Body, node.Init, node.Post)
+			h.hookHeader(f, node, node.Cond, node.Body, node.Init, node.Post)
 		}
 		h.hookStatements(f, statementsOf(node))
 		return true
@@ -151,27 +151,27 @@ func (h *assignmentHooks) hookStatements(f *sourceFile, all []ast.Stmt) {
 			}
 			statement = labeled.Stmt
 		}
-		if found := h.inStatement(statement); found != nil {
+		if found := h.statementAssignment(statement); found != nil {
 			f.insert(statement.End(), "; raftkit.Assigned("+h.add(f, statement, found)+")")
 		}
-		h.hookClue(f, statement)
+		h.hookMatchOrTimer(f, statement)
 		h.hookSignal(f, statement, statement.End(), "; %s")
 	}
 }
 
-// hookHead instruments the header of an if or for statement, including a condition that decodes
+// hookHeader instruments the header of an if or for statement, including a condition that decodes
 // into a field.
-func (h *assignmentHooks) hookHead(f *sourceFile, at ast.Node, condition ast.Expr,
+func (h *assignmentHooks) hookHeader(f *sourceFile, at ast.Node, condition ast.Expr,
 	body *ast.BlockStmt, parts ...ast.Stmt) {
 	found := &assignment{to: "nil"}
 	for _, part := range parts {
-		if inPart := h.inStatement(part); inPart != nil {
+		if inPart := h.statementAssignment(part); inPart != nil {
 			found.fields = append(found.fields, inPart.fields...)
 			found.to = inPart.to
 		}
 	}
 	if condition != nil {
-		h.inCalls(condition, found)
+		h.addCallTargets(condition, found)
 	}
 	switch {
 	case len(found.fields) == 0:
@@ -186,13 +186,14 @@ func (h *assignmentHooks) hookHead(f *sourceFile, at ast.Node, condition ast.Exp
 // add registers an assignment and returns the arguments for its hook call.
 func (h *assignmentHooks) add(f *sourceFile, at ast.Node, found *assignment) string {
 	found.line = fmt.Sprintf("%s:%d", f.name(), f.line(at.Pos()))
-	found.isFirst = h.first.contains(at.Pos())
+	found.onlyInMake = h.makeOnly.contains(at.Pos())
 	h.all = append(h.all, *found)
 	return fmt.Sprintf("%s, %d", found.to, len(h.all)-1)
 }
 
-// inStatement returns the fields that a simple statement can change, or nil if there are none.
-func (h *assignmentHooks) inStatement(statement ast.Stmt) *assignment {
+// statementAssignment returns the fields that a simple statement can change, or nil if there are
+// none.
+func (h *assignmentHooks) statementAssignment(statement ast.Stmt) *assignment {
 	found := &assignment{to: "nil"}
 	switch statement := statement.(type) {
 	case *ast.AssignStmt:
@@ -202,7 +203,7 @@ func (h *assignmentHooks) inStatement(statement ast.Stmt) *assignment {
 			}
 		}
 		for _, value := range statement.Rhs {
-			h.inCalls(value, found)
+			h.addCallTargets(value, found)
 		}
 	case *ast.IncDecStmt:
 		h.addTarget(statement.X, found)
@@ -212,7 +213,7 @@ func (h *assignmentHooks) inStatement(statement ast.Stmt) *assignment {
 				return nil // a panic must remain the terminating statement
 			}
 		}
-		h.inCalls(statement.X, found)
+		h.addCallTargets(statement.X, found)
 	}
 	if len(found.fields) == 0 {
 		return nil
@@ -220,9 +221,9 @@ func (h *assignmentHooks) inStatement(statement ast.Stmt) *assignment {
 	return found
 }
 
-// inCalls finds the fields changed by calls such as copy(rf.log, entries),
+// addCallTargets finds the fields changed by calls such as copy(rf.log, entries),
 // atomic.AddInt32(&rf.term, 1) and rf.term.Store(3).
-func (h *assignmentHooks) inCalls(value ast.Expr, found *assignment) {
+func (h *assignmentHooks) addCallTargets(value ast.Expr, found *assignment) {
 	ast.Inspect(value, func(node ast.Node) bool {
 		if _, ok := node.(*ast.FuncLit); ok {
 			return false // its statements are instrumented separately
@@ -248,7 +249,7 @@ func (h *assignmentHooks) inCalls(value ast.Expr, found *assignment) {
 			}
 		}
 		for _, argument := range call.Args {
-			if target := h.pointedTo(argument); target != nil {
+			if target := h.pointee(argument); target != nil {
 				h.addTarget(target, found)
 			}
 		}
@@ -256,7 +257,7 @@ func (h *assignmentHooks) inCalls(value ast.Expr, found *assignment) {
 	})
 }
 
-func isAtomic(of types.Type) bool {
-	named, ok := of.(*types.Named)
+func isAtomic(typ types.Type) bool {
+	named, ok := typ.(*types.Named)
 	return ok && named.Obj().Pkg() != nil && named.Obj().Pkg().Path() == "sync/atomic"
 }

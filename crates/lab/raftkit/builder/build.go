@@ -11,20 +11,20 @@ import (
 )
 
 // build compiles the tests of a lab to WebAssembly.
-func build(named, output string) error {
-	if module := findTinyKV(named); module != "" {
-		return buildTinyKV(module, named, output)
+func build(path, output string) error {
+	if module := findTinyKV(path); module != "" {
+		return buildTinyKV(module, path, output)
 	}
-	folder, err := findTests(named)
+	dir, err := findTestDir(path)
 	if err != nil {
 		return err
 	}
-	return buildFolder(folder, output)
+	return buildDir(dir, output)
 }
 
-// buildFolder builds the tests in one directory.
-func buildFolder(folder, output string) error {
-	tools, err := findToolchain(folder)
+// buildDir builds the tests in one directory.
+func buildDir(dir, output string) error {
+	tools, err := findToolchain(dir)
 	if err != nil {
 		return err
 	}
@@ -33,15 +33,16 @@ func buildFolder(folder, output string) error {
 		return err
 	}
 	defer os.RemoveAll(temp)
-	fmt.Fprintf(os.Stderr, "Building the tests in %s; the first time, this takes about a minute.\n",
-		shown(folder))
-	lab, err := openLab(folder, temp, tools)
+	fmt.Fprintf(os.Stderr, "Building the tests in %s. The first build takes about a minute.\n",
+		displayPath(dir))
+	lab, err := openLab(dir, temp, tools)
 	if err != nil {
 		return err
 	}
 	if lab.raft == "" && lab.isComplete() {
-		return fmt.Errorf("the tests in %s use no Raft: name the folder with your raft.go, or kvraft",
-			shown(folder))
+		return fmt.Errorf("the tests in %s do not use Raft: pass the directory that contains "+
+			"your raft.go, or kvraft",
+			displayPath(dir))
 	}
 	module := filepath.Join(temp, "raft.wasm")
 	if err := lab.compileWithHooks(module); err != nil {
@@ -59,7 +60,7 @@ func buildFolder(folder, output string) error {
 	if err := os.WriteFile(output, program, 0666); err != nil {
 		return fmt.Errorf("cannot write %s: %v", output, err)
 	}
-	fmt.Fprintf(os.Stderr, "%s is ready (%d tests, %.1f MB): drop it on the page.\n",
+	fmt.Fprintf(os.Stderr, "%s is ready (%d tests, %.1f MB). Drop it on the page.\n",
 		output, tests, float64(len(program))/1e6)
 	return nil
 }
@@ -67,12 +68,12 @@ func buildFolder(folder, output string) error {
 // compileWithHooks builds the tests with all hooks. If a hook does not compile, it retries without
 // that hook and prints a note.
 func (l *lab) compileWithHooks(output string) error {
-	for without := (missing{}); ; {
-		hooks := &hooks{lab: l, missing: without, copies: map[string]string{}}
+	for disabled := (disabledHooks{}); ; {
+		hooks := &hooks{lab: l, disabledHooks: disabled, copies: map[string]string{}}
 		if err := hooks.write(); err != nil {
-			return l.explain(err.Error())
+			return l.explainFailure(err.Error())
 		}
-		problem, err := l.compile(hooks.copies, output)
+		stderr, err := l.compile(hooks.copies, output)
 		if err == nil {
 			for _, note := range hooks.notes {
 				fmt.Fprintln(os.Stderr, "Note:", note)
@@ -80,39 +81,39 @@ func (l *lab) compileWithHooks(output string) error {
 			return nil
 		}
 		switch {
-		case strings.Contains(problem, powerFile) && !without.power:
-			without.power = true
-		case strings.Contains(problem, handFile) && !without.hand:
-			without.hand = true
-		case strings.Contains(problem, stackFile) && !without.stackHash:
-			without.stackHash = true
-		case !without.scheduler && (strings.Contains(problem, "proc.go") ||
-			strings.Contains(problem, "preempt.go")):
-			without.scheduler = true
-		case !without.gob && strings.Contains(problem, "encoding/gob"):
-			without.gob = true
-		case l.tinykv != "" && !without.callbacks && (strings.Contains(problem, "callback.go") ||
-			strings.Contains(problem, "router.go")):
-			without.callbacks = true
-		case !without.assignments && strings.Contains(problem, "raftkit."):
-			without.assignments = true
-		case !without.network && strings.Contains(problem, "raftkitID"):
-			without.network = true
-		case !without.locks && strings.Contains(problem, "raftkit/sync"):
-			without.locks = true
-		case !without.clients && l.isOfService() && strings.Contains(problem, "raftkit"):
-			without.clients = true
-		case l.adapt(l.foreign(problem)):
-		case l.tinykv != "" && !without.peers:
-			without.peers = true
+		case strings.Contains(stderr, powerFile) && !disabled.power:
+			disabled.power = true
+		case strings.Contains(stderr, interactiveTestFile) && !disabled.interactive:
+			disabled.interactive = true
+		case strings.Contains(stderr, stackFile) && !disabled.stackHash:
+			disabled.stackHash = true
+		case !disabled.scheduler && (strings.Contains(stderr, "proc.go") ||
+			strings.Contains(stderr, "preempt.go")):
+			disabled.scheduler = true
+		case !disabled.gob && strings.Contains(stderr, "encoding/gob"):
+			disabled.gob = true
+		case l.tinykv != "" && !disabled.callbacks && (strings.Contains(stderr, "callback.go") ||
+			strings.Contains(stderr, "router.go")):
+			disabled.callbacks = true
+		case !disabled.assignments && strings.Contains(stderr, "raftkit."):
+			disabled.assignments = true
+		case !disabled.network && strings.Contains(stderr, "raftkitID"):
+			disabled.network = true
+		case !disabled.locks && strings.Contains(stderr, "raftkit/sync"):
+			disabled.locks = true
+		case !disabled.clients && l.isServiceLab() && strings.Contains(stderr, "raftkit"):
+			disabled.clients = true
+		case l.tryWorkaround(l.failedDependency(stderr)):
+		case l.tinykv != "" && !disabled.peers:
+			disabled.peers = true
 		default:
-			return l.explain(problem)
+			return l.explainFailure(stderr)
 		}
 	}
 }
 
 // compile runs "go test -c" with an overlay that replaces files with their instrumented copies.
-func (l *lab) compile(copies map[string]string, output string) (problem string, err error) {
+func (l *lab) compile(copies map[string]string, output string) (stderr string, err error) {
 	overlay := filepath.Join(l.temp, "overlay.json")
 	text, err := json.Marshal(map[string]interface{}{"Replace": copies})
 	if err != nil {
@@ -124,33 +125,34 @@ func (l *lab) compile(copies map[string]string, output string) (problem string, 
 	arguments := []string{"test", "-c", "-vet=off", "-buildmode=c-shared", "-trimpath",
 		"-buildvcs=false", "-overlay=" + overlay, "-o", output}
 	command := exec.Command(l.command, append(append(arguments, l.arguments...), ".")...)
-	command.Dir, command.Env = l.folder, l.environment
-	said, err := command.CombinedOutput()
-	problem = string(said)
+	command.Dir, command.Env = l.dir, l.environment
+	out, err := command.CombinedOutput()
+	stderr = string(out)
 	for path, copied := range copies {
-		problem = strings.Replace(problem, copied, path, -1)
+		stderr = strings.Replace(stderr, copied, path, -1)
 	}
-	return problem, err
+	return stderr, err
 }
 
-// explain returns an actionable error for a failed go command.
+// explainFailure returns an actionable error for a failed go command.
 //
 // Errors in the student's code are taken from a native build without the kit, so that they have the
 // original paths and columns.
-func (l *lab) explain(problem string) error {
+func (l *lab) explainFailure(stderr string) error {
 	command := exec.Command("go", "test", "-c", "-vet=off", "-o", os.DevNull, ".")
-	command.Dir, command.Env = l.folder, append(os.Environ(), l.mode...)
-	if said, err := command.CombinedOutput(); err != nil {
+	command.Dir, command.Env = l.dir, append(os.Environ(), l.mode...)
+	if out, err := command.CombinedOutput(); err != nil {
 		list := exec.Command("go", "list", "-m")
 		list.Dir, list.Env = command.Dir, command.Env
 		module, _ := list.Output() // empty in GOPATH mode
-		return errors.New(explain(shown(l.folder), strings.TrimSpace(string(module)), string(said)))
+		return errors.New(explainBuildError(displayPath(l.dir), strings.TrimSpace(string(module)),
+			string(out)))
 	}
-	if module := l.foreign(problem); module != "" {
-		return fmt.Errorf("Your code uses %s, which does not compile for WebAssembly: do without it "+
-			"in a copy of your folder, then build that. Go says:\n%s", module,
-			strings.TrimSpace(problem))
+	if module := l.failedDependency(stderr); module != "" {
+		return fmt.Errorf("Your code uses %s, which does not compile for WebAssembly. Remove it "+
+			"from a copy of your code and build the copy. Compiler output:\n%s", module,
+			strings.TrimSpace(stderr))
 	}
-	return fmt.Errorf("%s compiles for this machine, but not for WebAssembly. Go says:\n%s",
-		shown(l.folder), strings.TrimSpace(problem))
+	return fmt.Errorf("%s compiles for this machine, but not for WebAssembly. Compiler output:\n%s",
+		displayPath(l.dir), strings.TrimSpace(stderr))
 }

@@ -11,13 +11,13 @@ import (
 	"testing"
 )
 
-func labIn(t *testing.T, folder string) *lab {
+func openTestLab(t *testing.T, dir string) *lab {
 	t.Helper()
-	tools, err := findToolchain(folder)
+	tools, err := findToolchain(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	lab, err := openLab(folder, t.TempDir(), tools)
+	lab, err := openLab(dir, t.TempDir(), tools)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -25,24 +25,24 @@ func labIn(t *testing.T, folder string) *lab {
 }
 
 // packedFiles returns the names of the files that the page can display.
-func packedFiles(t *testing.T, folder string) string {
+func packedFiles(t *testing.T, dir string) string {
 	t.Helper()
-	lab := labIn(t, folder)
+	lab := openTestLab(t, dir)
 	files, err := lab.sources()
 	if err != nil {
 		t.Fatal(err)
 	}
 	var names []string
 	for _, file := range files {
-		names = append(names, lab.shownName(file))
+		names = append(names, lab.displayName(file))
 	}
 	return strings.Join(names, " ")
 }
 
-// hooked returns the contents of a lab's instrumented files, keyed by path.
-func hooked(t *testing.T, folder string, without missing) map[string]string {
+// instrumentedFiles returns the contents of a lab's instrumented files, keyed by path.
+func instrumentedFiles(t *testing.T, dir string, disabled disabledHooks) map[string]string {
 	t.Helper()
-	hooks := &hooks{lab: labIn(t, folder), missing: without, copies: map[string]string{}}
+	hooks := &hooks{lab: openTestLab(t, dir), disabledHooks: disabled, copies: map[string]string{}}
 	if err := hooks.write(); err != nil {
 		t.Fatal(err)
 	}
@@ -52,7 +52,7 @@ func hooked(t *testing.T, folder string, without missing) map[string]string {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if !strings.HasPrefix(path, hooks.root) && filepath.Base(path) != handFile {
+		if !strings.HasPrefix(path, hooks.root) && filepath.Base(path) != interactiveTestFile {
 			texts[path] = string(text)
 		}
 	}
@@ -61,7 +61,7 @@ func hooked(t *testing.T, folder string, without missing) map[string]string {
 
 func TestEditsPreserveLineNumbers(t *testing.T) {
 	for _, solution := range solutions {
-		texts := hooked(t, labFolder(t, solution), missing{})
+		texts := instrumentedFiles(t, solutionDir(t, solution), disabledHooks{})
 		if len(texts) < 4 {
 			t.Fatalf("only %d files of %s have hooks", len(texts), solution)
 		}
@@ -72,7 +72,7 @@ func TestEditsPreserveLineNumbers(t *testing.T) {
 			}
 			before, after := functionLines(t, string(original)), functionLines(t, edited)
 			if len(after) < len(before) || !reflect.DeepEqual(before, after[:len(before)]) {
-				t.Errorf("%s: functions move from %v to %v", path, before, after)
+				t.Errorf("%s: function lines moved from %v to %v", path, before, after)
 			}
 		}
 	}
@@ -81,12 +81,14 @@ func TestEditsPreserveLineNumbers(t *testing.T) {
 // A third-party package may require the standard mutex types. The kit must then not call GetState,
 // because the server may be locked.
 func TestLockHooksCanBeDisabled(t *testing.T) {
-	folder := labFolder(t, "mutex")
-	for _, without := range []bool{false, true} {
-		text := hooked(t, folder, missing{locks: without})[filepath.Join(folder, "raft.go")]
+	dir := solutionDir(t, "mutex")
+	for _, disabled := range []bool{false, true} {
+		text := instrumentedFiles(t, dir, disabledHooks{locks: disabled})[filepath.Join(dir,
+			"raft.go")]
 		for _, hook := range []string{`"raftkit/sync"`, "RaftkitGetState"} {
-			if strings.Contains(text, hook) == without {
-				t.Errorf("without %t: %s", without, hook)
+			if strings.Contains(text, hook) == disabled {
+				t.Errorf("locks disabled = %t: unexpected presence or absence of %s", disabled,
+					hook)
 			}
 		}
 	}
@@ -109,19 +111,19 @@ func functionLines(t *testing.T, text string) [][2]int {
 }
 
 func TestSectionDescribesProgram(t *testing.T) {
-	lab := labIn(t, labFolder(t, "modules"))
+	lab := openTestLab(t, solutionDir(t, "modules"))
 	section, tests, err := lab.section()
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, text, _ := strings.Cut(string(section), sectionName)
-	var d description
+	var d metadata
 	if err := json.Unmarshal([]byte(text), &d); err != nil {
 		t.Fatal(err)
 	}
-	if d.Kit != kitVersion || d.Folder != "modules" || d.Go != lab.version ||
+	if d.Kit != kitVersion || d.Dir != "modules" || d.Go != lab.version ||
 		tests != len(allTests) {
-		t.Errorf("%d tests of %s, with %s", tests, d.Folder, d.Go)
+		t.Errorf("%d tests of %s, with %s", tests, d.Dir, d.Go)
 	}
 	if !reflect.DeepEqual(d.Tests, allTests) {
 		t.Errorf("wrong tests: %v", d.Tests)
@@ -141,31 +143,31 @@ func TestSectionEncodesLength(t *testing.T) {
 
 func TestWrongDirectorySuggestsAlternative(t *testing.T) {
 	one, two := t.TempDir(), t.TempDir()
-	for _, folder := range []string{one, two, filepath.Join(two, "b")} {
-		copyLab(t, "mutex", filepath.Join(folder, "src"), unchanged)
+	for _, dir := range []string{one, two, filepath.Join(two, "b")} {
+		copyLab(t, "mutex", filepath.Join(dir, "src"), unchanged)
 	}
-	for _, test := range []struct{ named, want string }{
-		{one, "run `go run raftkit.go " + filepath.Join(resolved(t, one), "src", "mutex") + "`"},
-		{two, "name the folder with your raft.go, for example `go run raftkit.go "},
+	for _, test := range []struct{ arg, want string }{
+		{one, "run `go run raftkit.go " + filepath.Join(evalSymlinks(t, one), "src", "mutex") + "`"},
+		{two, "pass the directory that contains your raft.go, for example `go run raftkit.go "},
 		{filepath.Join(one, "src", "labrpc"), filepath.Join("src", "mutex") + " has one"},
-		{filepath.Join(one, "src", "raft"), filepath.Join("src", "mutex") + " has a Raft: run"},
-		{filepath.Join(one, "no", "where"), "there is no folder"},
+		{filepath.Join(one, "src", "raft"), filepath.Join("src", "mutex") + " contains a Raft: run"},
+		{filepath.Join(one, "no", "where"), "does not exist"},
 	} {
-		_, err := findTests(test.named)
+		_, err := findTestDir(test.arg)
 		if err == nil || !strings.Contains(err.Error(), test.want) {
-			t.Errorf("%s: %v", test.named, err)
+			t.Errorf("%s: %v", test.arg, err)
 		}
 	}
 	raft := filepath.Join(one, "src", "mutex")
-	found, err := findTests(filepath.Join(raft, "raft.go"))
-	if err != nil || found != resolved(t, raft) {
+	found, err := findTestDir(filepath.Join(raft, "raft.go"))
+	if err != nil || found != evalSymlinks(t, raft) {
 		t.Errorf("%s, %v", found, err)
 	}
 }
 
 func unchanged(_, text string) string { return text }
 
-func resolved(t *testing.T, path string) string {
+func evalSymlinks(t *testing.T, path string) string {
 	path, err := filepath.EvalSymlinks(path)
 	if err != nil {
 		t.Fatal(err)
@@ -174,22 +176,22 @@ func resolved(t *testing.T, path string) string {
 }
 
 func TestCompileErrorsAreReported(t *testing.T) {
-	folder := t.TempDir()
-	copyLab(t, "mutex", folder, func(path, text string) string {
+	dir := t.TempDir()
+	copyLab(t, "mutex", dir, func(path, text string) string {
 		if filepath.Base(path) == "raft.go" {
 			return strings.Replace(text, "rf.currentTerm++", "rf.currentTerm += votes", 1)
 		}
 		return text
 	})
 	module := []byte("module lab\n\ngo 1.24\n")
-	if err := os.WriteFile(filepath.Join(folder, "go.mod"), module, 0666); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, "go.mod"), module, 0666); err != nil {
 		t.Fatal(err)
 	}
-	err := build(filepath.Join(folder, "mutex"), filepath.Join(folder, "raft.wasm"))
+	err := build(filepath.Join(dir, "mutex"), filepath.Join(dir, "raft.wasm"))
 	if err == nil {
-		t.Fatal("it compiles")
+		t.Fatal("expected a compile error")
 	}
-	want := filepath.Join(resolved(t, folder), "mutex", "raft.go") + ":"
+	want := filepath.Join(evalSymlinks(t, dir), "mutex", "raft.go") + ":"
 	text := err.Error()
 	if !strings.Contains(text, want) || !strings.Contains(text, "undefined: votes") ||
 		!strings.HasPrefix(text, "The code in ") || strings.Contains(text, "raftkit") {

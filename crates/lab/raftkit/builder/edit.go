@@ -58,15 +58,15 @@ func (f *sourceFile) replace(node ast.Node, text string) {
 	f.edits = append(f.edits, edit{f.offset(node.Pos()), f.offset(node.End()), text})
 }
 
-// after appends a wrapper for function, attributed to that function's line.
-func (f *sourceFile) after(function *ast.FuncDecl, text string) {
+// appendWrapper appends a wrapper for function, attributed to that function's line.
+func (f *sourceFile) appendWrapper(function *ast.FuncDecl, text string) {
 	f.footer += "\n" + lineDirective(f.path, f.line(function.Pos())) + "\n" + text + "\n"
 }
 
 func (f *sourceFile) isEdited() bool { return len(f.edits) > 0 || f.footer != "" }
 
-// edited returns the text with all edits applied and the required import added.
-func (f *sourceFile) edited() string {
+// editedText returns the text with all edits applied and the required import added.
+func (f *sourceFile) editedText() string {
 	text := f.footer
 	for _, edit := range f.edits {
 		text += edit.text
@@ -96,16 +96,16 @@ func applyEdits(text string, edits []edit) string {
 	return result.String()
 }
 
-// receiver returns the name of a method's receiver type, or "" for a function.
-func receiver(function *ast.FuncDecl) string {
+// receiverType returns the name of a method's receiver type, or "" for a function.
+func receiverType(function *ast.FuncDecl) string {
 	if function.Recv == nil || len(function.Recv.List) != 1 {
 		return ""
 	}
-	of := function.Recv.List[0].Type
-	if pointer, ok := of.(*ast.StarExpr); ok {
-		of = pointer.X
+	typ := function.Recv.List[0].Type
+	if pointer, ok := typ.(*ast.StarExpr); ok {
+		typ = pointer.X
 	}
-	if name, ok := of.(*ast.Ident); ok {
+	if name, ok := typ.(*ast.Ident); ok {
 		return name.Name
 	}
 	return ""
@@ -150,10 +150,10 @@ func (f *sourceFile) signature(function *ast.FuncDecl) signature {
 	var parameters, arguments, results []string
 	for _, field := range function.Type.Params.List {
 		for i := 0; i == 0 || i < len(field.Names); i++ {
-			name := parameter(len(s.types))
+			name := generatedParamName(len(s.types))
 			s.types = append(s.types, f.source(field.Type))
 			parameters = append(parameters, name+" "+f.source(field.Type))
-			if _, isRest := field.Type.(*ast.Ellipsis); isRest {
+			if _, isVariadic := field.Type.(*ast.Ellipsis); isVariadic {
 				name += "..."
 			}
 			arguments = append(arguments, name)
@@ -174,15 +174,15 @@ func (f *sourceFile) signature(function *ast.FuncDecl) signature {
 }
 
 // addField adds a field to the named struct, and reports whether the file declares that struct.
-func (f *sourceFile) addField(name, field string) (isThere bool) {
+func (f *sourceFile) addField(name, field string) (found bool) {
 	ast.Inspect(f.syntax, func(node ast.Node) bool {
 		if spec, ok := node.(*ast.TypeSpec); ok && spec.Name.Name == name {
 			if fields, ok := spec.Type.(*ast.StructType); ok {
 				f.insert(fields.Fields.Opening+1, " "+field+"; ")
-				isThere = true
+				found = true
 			}
 		}
-		return !isThere
+		return !found
 	})
-	return isThere
+	return found
 }

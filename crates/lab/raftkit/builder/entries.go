@@ -38,12 +38,12 @@ func (h *assignmentHooks) findEntryElements(syntax []*ast.File) (found []string)
 
 // isTupleInServer reports whether a type is a collection of interfaces, and a server field is a
 // collection of that type.
-func (h *assignmentHooks) isTupleInServer(of types.Type) bool {
-	if of == nil || elementOf(of) == nil || !types.IsInterface(elementOf(of)) {
+func (h *assignmentHooks) isTupleInServer(typ types.Type) bool {
+	if typ == nil || elementOf(typ) == nil || !types.IsInterface(elementOf(typ)) {
 		return false
 	}
 	for field := range h.owners {
-		if element := elementOf(field.Type()); element != nil && types.Identical(element, of) {
+		if element := elementOf(field.Type()); element != nil && types.Identical(element, typ) {
 			return true
 		}
 	}
@@ -51,14 +51,14 @@ func (h *assignmentHooks) isTupleInServer(of types.Type) bool {
 }
 
 // elementOf returns the element type of an array, slice or map, and nil for other types.
-func elementOf(of types.Type) types.Type {
-	switch of := of.Underlying().(type) {
+func elementOf(typ types.Type) types.Type {
+	switch typ := typ.Underlying().(type) {
 	case *types.Array:
-		return of.Elem()
+		return typ.Elem()
 	case *types.Slice:
-		return of.Elem()
+		return typ.Elem()
 	case *types.Map:
-		return of.Elem()
+		return typ.Elem()
 	}
 	return nil
 }

@@ -11,67 +11,69 @@ import (
 	"strings"
 )
 
-const example = "go run raftkit.go"
+const exampleCommand = "go run raftkit.go"
 
-// levelsMax is the maximum depth at which to search for a Raft package below the given directory.
-const levelsMax = 5
+// maxSearchDepth is the maximum depth at which to search for a Raft package below the given
+// directory.
+const maxSearchDepth = 5
 
-// findTests returns the absolute path of the directory with the student's Raft or a service built
-// on it. If named is the wrong directory, the error suggests the right one.
-func findTests(named string) (string, error) {
-	folder, err := filepath.Abs(named)
+// findTestDir returns the absolute path of the directory with the student's Raft or a service built
+// on it. If arg is the wrong directory, the error suggests the right one.
+func findTestDir(arg string) (string, error) {
+	dir, err := filepath.Abs(arg)
 	if err != nil {
 		return "", err
 	}
 	// The go command resolves symlinks in file names.
-	above := filepath.Dir(folder)
-	folder, err = filepath.EvalSymlinks(folder)
+	parent := filepath.Dir(dir)
+	dir, err = filepath.EvalSymlinks(dir)
 	if err != nil {
 		// Since 2025, the directory is called raft1.
-		if found := raftsBelow(above, 2); len(found) == 1 {
-			return "", fmt.Errorf("there is no folder %s, but %s has a Raft: run `%s %s`",
-				named, shown(found[0]), example, shown(found[0]))
+		if found := findRaftDirs(parent, 2); len(found) == 1 {
+			return "", fmt.Errorf("directory %s does not exist, but %s contains a Raft: run `%s %s`",
+				arg, displayPath(found[0]), exampleCommand, displayPath(found[0]))
 		}
-		return "", fmt.Errorf("there is no folder %s: name the one with your raft.go, "+
-			"for example `%s %s`, or that of your TinyKV", named, example, filepath.FromSlash("./src/raft"))
+		return "", fmt.Errorf("directory %s does not exist: pass the one that contains your raft.go, "+
+			"for example `%s %s`, or your TinyKV directory",
+			arg, exampleCommand, filepath.FromSlash("./src/raft"))
 	}
-	if strings.HasSuffix(folder, ".go") {
-		folder = filepath.Dir(folder)
+	if strings.HasSuffix(dir, ".go") {
+		dir = filepath.Dir(dir)
 	}
-	files := parseFolder(folder)
+	files := parseDir(dir)
 	if raftType(files) != "" {
-		return folder, nil
+		return dir, nil
 	}
-	if isService(folder, files) {
-		if hasShards(folder) {
+	if isService(dir, files) {
+		if hasShards(dir) {
 			return "", errShards
 		}
-		return folder, nil
+		return dir, nil
 	}
-	found := raftsBelow(folder, levelsMax)
+	found := findRaftDirs(dir, maxSearchDepth)
 	if len(found) == 0 {
-		found = raftsBelow(filepath.Dir(folder), 1) // try siblings, as for kvraft
+		found = findRaftDirs(filepath.Dir(dir), 1) // try siblings, as for kvraft
 	}
 	if len(found) == 1 {
-		return "", fmt.Errorf("%s has no Raft, but %s has one: run `%s %s`",
-			named, shown(found[0]), example, shown(found[0]))
+		return "", fmt.Errorf("%s has no Raft implementation, but %s has one: run `%s %s`",
+			arg, displayPath(found[0]), exampleCommand, displayPath(found[0]))
 	}
-	return "", fmt.Errorf("%s has no Raft, which is a function Make and a method Start: "+
-		"name the folder with your raft.go, for example `%s %s`",
-		named, example, filepath.FromSlash("./src/raft"))
+	return "", fmt.Errorf("%s has no Raft implementation (a Make function and a Start method): "+
+		"pass the directory that contains your raft.go, for example `%s %s`",
+		arg, exampleCommand, filepath.FromSlash("./src/raft"))
 }
 
-// parseFolder parses a directory's non-test files. It ignores errors, which the compiler will
+// parseDir parses a directory's non-test files. It ignores errors, which the compiler will
 // report.
-func parseFolder(folder string) []*ast.File {
-	entries, _ := os.ReadDir(folder)
+func parseDir(dir string) []*ast.File {
+	entries, _ := os.ReadDir(dir)
 	var files []*ast.File
 	for _, entry := range entries {
 		name := entry.Name()
 		if !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") {
 			continue
 		}
-		path := filepath.Join(folder, name)
+		path := filepath.Join(dir, name)
 		if file, _ := parser.ParseFile(token.NewFileSet(), path, nil, 0); file != nil {
 			files = append(files, file)
 		}
@@ -91,7 +93,7 @@ func raftType(files []*ast.File) string {
 				makesHere = true
 			case function.Name.Name == "Start" && function.Type.Params.NumFields() == 1 &&
 				function.Type.Results.NumFields() == 3:
-				inFile = receiver(function)
+				inFile = receiverType(function)
 			}
 		}
 		hasMake = hasMake || makesHere
@@ -105,26 +107,26 @@ func raftType(files []*ast.File) string {
 	return found
 }
 
-var errEnough = errors.New("two are enough")
+var errStopWalk = errors.New("stop walking")
 
-// raftsBelow returns up to two directories with a Raft package, searching at most the given number
-// of levels deep.
-func raftsBelow(folder string, most int) []string {
+// findRaftDirs returns up to two directories with a Raft package, searching at most the given
+// number of levels deep.
+func findRaftDirs(dir string, maxDepth int) []string {
 	var found []string
-	_ = filepath.Walk(folder, func(path string, info os.FileInfo, err error) error {
-		if err != nil || !info.IsDir() || path == folder {
+	_ = filepath.Walk(dir, func(path string, info os.FileInfo, err error) error {
+		if err != nil || !info.IsDir() || path == dir {
 			return nil
 		}
-		relative, _ := filepath.Rel(folder, path)
+		relative, _ := filepath.Rel(dir, path)
 		levels := strings.Count(relative, string(filepath.Separator)) + 1
-		if name := info.Name(); levels > most || name[0] == '.' || name == "vendor" {
+		if name := info.Name(); levels > maxDepth || name[0] == '.' || name == "vendor" {
 			return filepath.SkipDir
 		}
-		if raftType(parseFolder(path)) != "" {
+		if raftType(parseDir(path)) != "" {
 			found = append(found, path)
 		}
 		if len(found) > 1 {
-			return errEnough
+			return errStopWalk
 		}
 		return nil
 	})

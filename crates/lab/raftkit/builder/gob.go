@@ -12,9 +12,9 @@ import (
 
 // The patch for encoding/gob/decode.go.
 const (
-	compiles     = "*enginePtr, err = dec.compileDec(remoteId, ut)\n"
-	usesDecoder  = "\t\t\t\tdec.decodeStruct(*enginePtr, value)\n"
-	compilesOnce = `
+	compileDecCall    = "*enginePtr, err = dec.compileDec(remoteId, ut)\n"
+	decodeStructCall  = "\t\t\t\tdec.decodeStruct(*enginePtr, value)\n"
+	engineCacheSource = `
 type raftkitEngine struct {
 	id typeId
 	of reflect.Type
@@ -48,8 +48,8 @@ func (dec *Decoder) raftkitCompile(id typeId, ut *userTypeInfo) (*decEngine, err
 // The patch for encoding/gob/encode.go: a function header, and the fast path called at its start.
 // The encoding is the type name, the type ID, the length of the rest, and a field number.
 const (
-	encodesInterface = "func (enc *Encoder) encodeInterface(b *encBuffer, iv reflect.Value) {\n"
-	encodesCommand   = `
+	encodeInterfaceHeader = "func (enc *Encoder) encodeInterface(b *encBuffer, iv reflect.Value) {\n"
+	commandFastPathSource = `
 func (enc *Encoder) raftkitCommand(b *encBuffer, iv reflect.Value) bool {
 	if !iv.CanInterface() {
 		return false
@@ -78,41 +78,42 @@ func (enc *Encoder) raftkitCommand(b *encBuffer, iv reflect.Value) bool {
 `
 )
 
-// gobChanges lists the patched files of encoding/gob. If a patch does not apply to this version of
+// gobPatches lists the patched files of encoding/gob. If a patch does not apply to this version of
 // Go, the program is slower but still correct.
-var gobChanges = map[string]func(text string) (changed string, ok bool){
-	"decode.go": changeDecoder,
-	"encode.go": changeEncoder,
+var gobPatches = map[string]func(text string) (changed string, ok bool){
+	"decode.go": patchDecoder,
+	"encode.go": patchEncoder,
 }
 
 func (h *hooks) writeGob() error {
-	for name, change := range gobChanges {
+	for name, change := range gobPatches {
 		path := filepath.Join(h.root, "src", "encoding", "gob", name)
 		text, _ := os.ReadFile(path)
-		changed, ok := change(plainLines(string(text)))
-		if h.missing.gob || !ok {
+		changed, ok := change(normalizeNewlines(string(text)))
+		if h.disabledHooks.gob || !ok {
 			continue
 		}
-		if err := h.copyAs(path, changed); err != nil {
+		if err := h.writeOverlay(path, changed); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func changeEncoder(text string) (changed string, ok bool) {
-	if strings.Count(text, encodesInterface) != 1 {
+func patchEncoder(text string) (changed string, ok bool) {
+	if strings.Count(text, encodeInterfaceHeader) != 1 {
 		return "", false
 	}
-	asks := encodesInterface + "\tif enc.raftkitCommand(b, iv) {\n\t\treturn\n\t}\n"
-	return strings.Replace(text, encodesInterface, asks, 1) + encodesCommand, true
+	fastPath := encodeInterfaceHeader + "\tif enc.raftkitCommand(b, iv) {\n\t\treturn\n\t}\n"
+	return strings.Replace(text, encodeInterfaceHeader, fastPath, 1) + commandFastPathSource, true
 }
 
-func changeDecoder(text string) (changed string, ok bool) {
-	if strings.Count(text, compiles) != 1 || strings.Count(text, usesDecoder) != 1 {
+func patchDecoder(text string) (changed string, ok bool) {
+	if strings.Count(text, compileDecCall) != 1 || strings.Count(text, decodeStructCall) != 1 {
 		return "", false
 	}
-	text = strings.Replace(text, compiles, strings.Replace(compiles, "compileDec",
+	text = strings.Replace(text, compileDecCall, strings.Replace(compileDecCall, "compileDec",
 		"raftkitCompile", 1), 1)
-	return strings.Replace(text, usesDecoder, "\t\t\t\tstate."+usesDecoder[4:], 1) + compilesOnce, true
+	return strings.Replace(text, decodeStructCall, "\t\t\t\tstate."+decodeStructCall[4:],
+		1) + engineCacheSource, true
 }

@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// encodes is a program that prints the gob encoding of various commands.
-const encodes = `package main
+// encoderProgram is a program that prints the gob encoding of various commands.
+const encoderProgram = `package main
 
 import (
 	"bytes"
@@ -45,37 +45,37 @@ func TestPatchedGobEncodesIdentically(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	folder := t.TempDir()
+	dir := t.TempDir()
 	write := func(name, text string) string {
-		path := filepath.Join(folder, name)
+		path := filepath.Join(dir, name)
 		if err := os.WriteFile(path, []byte(text), 0666); err != nil {
 			t.Fatal(err)
 		}
 		return path
 	}
 	overlay := struct{ Replace map[string]string }{map[string]string{}}
-	for name, change := range gobChanges {
+	for name, change := range gobPatches {
 		path := filepath.Join(tools.root, "src", "encoding", "gob", name)
 		text, _ := os.ReadFile(path)
-		changed, ok := change(plainLines(string(text)))
+		changed, ok := change(normalizeNewlines(string(text)))
 		if !ok {
-			t.Fatalf("%s has another %s", tools.version, name)
+			t.Fatalf("%s: the patch for %s does not apply", tools.version, name)
 		}
 		overlay.Replace[path] = write(name, changed)
 	}
 	text, _ := json.Marshal(overlay)
 	changes := write("overlay.json", string(text))
-	main := write("main.go", encodes)
+	main := write("main.go", encoderProgram)
 	run := func(arguments ...string) string {
 		command := exec.Command(tools.command, append([]string{"run"}, arguments...)...)
 		command.Env = append(os.Environ(), "GO111MODULE=off")
-		said, err := command.CombinedOutput()
+		out, err := command.CombinedOutput()
 		if err != nil {
-			t.Fatalf("%v: %s", err, said)
+			t.Fatalf("%v: %s", err, out)
 		}
-		return string(said)
+		return string(out)
 	}
 	if plain, changed := run(main), run("-overlay="+changes, main); plain != changed {
-		t.Errorf("%s\nand not\n%s", changed, plain)
+		t.Errorf("got:\n%s\nwant:\n%s", changed, plain)
 	}
 }

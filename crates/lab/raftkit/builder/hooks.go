@@ -11,16 +11,16 @@ import (
 	"strings"
 )
 
-// missing records which hooks do not compile with this version of Go or the student's code.
-type missing struct {
-	scheduler, stackHash, gob                                           bool
-	assignments, network, locks, peers, callbacks, clients, power, hand bool
+// disabledHooks records which hooks do not compile with this version of Go or the student's code.
+type disabledHooks struct {
+	scheduler, stackHash, gob                                                  bool
+	assignments, network, locks, peers, callbacks, clients, power, interactive bool
 }
 
 // hooks creates the instrumented copies of the lab's files.
 type hooks struct {
 	*lab
-	missing
+	disabledHooks
 	copies        map[string]string // maps the path of a file to the path of its copy
 	assignments   assignments
 	lockFunctions lockFunctions
@@ -43,58 +43,59 @@ func (h *hooks) write() error {
 	}
 	hasNetwork := false
 	own := h.ownPackages()
-	for _, one := range h.packages {
+	for _, pkg := range h.packages {
 		hook := (func(*sourceFile))(nil)
-		switch name := filepath.Base(one.Dir); {
-		case one.Dir == h.raft:
-			if err := h.hookStudent(one); err != nil {
+		switch name := filepath.Base(pkg.Dir); {
+		case pkg.Dir == h.raft:
+			if err := h.hookRaftPackage(pkg); err != nil {
 				return err
 			}
 			continue
-		case one.Dir == h.folder:
-			if err := h.hookService(one); err != nil {
+		case pkg.Dir == h.dir:
+			if err := h.hookService(pkg); err != nil {
 				return err
 			}
 			continue
-		case strings.HasSuffix(one.ImportPath, "labrpc") && !h.missing.network:
+		case strings.HasSuffix(pkg.ImportPath, "labrpc") && !h.disabledHooks.network:
 			hook, hasNetwork = hookNetwork, true
 		case name == "tester1" || name == "sockrpc":
 			hook = hookTester
-		case own[one.ImportPath]:
-			hook = h.hookLayer
+		case own[pkg.ImportPath]:
+			hook = h.hookHelperFile
 		default:
 			continue
 		}
-		files, err := h.parse(one, false)
+		files, err := h.parse(pkg, false)
 		if err != nil {
 			return err
 		}
 		for _, file := range files {
 			hook(file)
 		}
-		if err := h.copy(files); err != nil {
+		if err := h.writeCopies(files); err != nil {
 			return err
 		}
 	}
 	if !hasNetwork {
-		h.notes = append(h.notes, "the tests do not use labrpc as it is, so messages are not shown.")
+		h.notes = append(h.notes,
+			"messages are not shown because the tests do not use the standard labrpc.")
 	}
 	return h.writeKit()
 }
 
-// notOfStudent matches the packages provided by the course.
-var notOfStudent = regexp.MustCompile(
+// coursePackagePattern matches the packages provided by the course.
+var coursePackagePattern = regexp.MustCompile(
 	`(^|/)(labrpc|labgob|raftapi|tester\d*|sockrpc|porcupine|models\d*|kvtest\d*)$`)
 
 // ownPackages returns the student's own packages, other than the one under test.
 func (l *lab) ownPackages() map[string]bool {
 	imports, own := map[string][]string{}, map[string]bool{}
 	var todo []string
-	for _, one := range l.packages {
-		if one.Dir == l.folder {
-			todo = append(todo, one.Imports...)
-		} else if one.Module == nil || one.Module.Main {
-			imports[one.ImportPath] = one.Imports
+	for _, pkg := range l.packages {
+		if pkg.Dir == l.dir {
+			todo = append(todo, pkg.Imports...)
+		} else if pkg.Module == nil || pkg.Module.Main {
+			imports[pkg.ImportPath] = pkg.Imports
 		}
 	}
 	for len(todo) > 0 {
@@ -102,7 +103,8 @@ func (l *lab) ownPackages() map[string]bool {
 		todo = todo[1:]
 		first := strings.Split(path, "/")[0]
 		isForeign := l.modfile == "" && strings.Contains(first, ".") && !l.isRelative
-		if next, ok := imports[path]; ok && !own[path] && !isForeign && !notOfStudent.MatchString(path) {
+		if next, ok := imports[path]; ok && !own[path] && !isForeign &&
+			!coursePackagePattern.MatchString(path) {
 			own[path] = true
 			todo = append(todo, next...)
 		}
@@ -110,9 +112,9 @@ func (l *lab) ownPackages() map[string]bool {
 	return own
 }
 
-// hookStudent instruments the student's Raft package.
-func (h *hooks) hookStudent(own goPackage) error {
-	files, err := h.parse(own, own.Dir == h.folder)
+// hookRaftPackage instruments the student's Raft package.
+func (h *hooks) hookRaftPackage(own goPackage) error {
+	files, err := h.parse(own, own.Dir == h.dir)
 	if err != nil {
 		return err
 	}
@@ -121,13 +123,13 @@ func (h *hooks) hookStudent(own goPackage) error {
 		syntax = append(syntax, file.syntax)
 	}
 	server := raftType(syntax)
-	if h.missing.assignments {
-		h.notes = append(h.notes, "assignments are not named: a hook does not compile here.")
+	if h.disabledHooks.assignments {
+		h.notes = append(h.notes, "assignments are not traced because a hook failed to compile.")
 	} else {
 		h.assignments = hookAssignments(files, server)
 	}
-	if h.missing.locks {
-		h.notes = append(h.notes, "a package of somebody else uses your locks, "+
+	if h.disabledHooks.locks {
+		h.notes = append(h.notes, "a third-party package uses your mutexes, "+
 			"so the state is shown only at messages, commands and applied entries.")
 	}
 	functions := map[string]*ast.FuncDecl{}
@@ -140,29 +142,29 @@ func (h *hooks) hookStudent(own goPackage) error {
 	for _, file := range files {
 		h.hookImports(file)
 		hookApplyChannels(file)
-		hookTurns(file)
+		hookLoopsAndGoroutines(file)
 		h.hookLocks(file)
 		hookPersister(file)
 		h.hookFunctions(file, server, functions)
 		h.hookProgram(file)
 		hookTesterSleeps(file)
 	}
-	if err := h.addHandTest(files); err != nil {
+	if err := h.addInteractiveTest(files); err != nil {
 		return err
 	}
-	return h.copy(files)
+	return h.writeCopies(files)
 }
 
 // parse parses the files of a package that the go command builds.
-func (h *hooks) parse(one goPackage, withTests bool) ([]*sourceFile, error) {
-	names := one.GoFiles
+func (h *hooks) parse(pkg goPackage, withTests bool) ([]*sourceFile, error) {
+	names := pkg.GoFiles
 	if withTests {
-		names = append(append([]string{}, names...), one.TestGoFiles...)
+		names = append(append([]string{}, names...), pkg.TestGoFiles...)
 	}
 	set := token.NewFileSet()
 	var files []*sourceFile
 	for _, name := range names {
-		file, err := parseFile(set, filepath.Join(one.Dir, name))
+		file, err := parseFile(set, filepath.Join(pkg.Dir, name))
 		if err != nil {
 			return nil, err
 		}
@@ -171,13 +173,13 @@ func (h *hooks) parse(one goPackage, withTests bool) ([]*sourceFile, error) {
 	return files, nil
 }
 
-func (h *hooks) copy(files []*sourceFile) error {
+func (h *hooks) writeCopies(files []*sourceFile) error {
 	for _, file := range files {
-		if name := h.shownName(file.path); name != file.name() {
+		if name := h.displayName(file.path); name != file.name() {
 			file.edits = append(file.edits, edit{0, 0, lineDirective(name, 1) + "\n"})
 		}
 		if file.isEdited() {
-			if err := h.copyAs(file.path, file.edited()); err != nil {
+			if err := h.writeOverlay(file.path, file.editedText()); err != nil {
 				return err
 			}
 		}
@@ -185,7 +187,7 @@ func (h *hooks) copy(files []*sourceFile) error {
 	return nil
 }
 
-func (h *hooks) copyAs(path, text string) error {
+func (h *hooks) writeOverlay(path, text string) error {
 	copied := filepath.Join(h.temp, fmt.Sprintf("%d_%s", len(h.copies), filepath.Base(path)))
 	h.copies[path] = copied
 	return os.WriteFile(copied, []byte(text), 0666)
@@ -194,8 +196,8 @@ func (h *hooks) copyAs(path, text string) error {
 // writeKit writes the packages that the hooks call.
 func (h *hooks) writeKit() error {
 	files := map[string]string{
-		"assignments.go": h.assignments.table(),
-		"locks.go":       h.lockFunctions.table(),
+		"assignments.go": h.assignments.generateSource(),
+		"locks.go":       h.lockFunctions.generateSource(),
 	}
 	for path, text := range kitFiles {
 		files[path] = text
@@ -203,9 +205,9 @@ func (h *hooks) writeKit() error {
 	for path, text := range files {
 		// Override the old Go version in the kit's go.mod.
 		if !strings.HasPrefix(text, "//go:build") {
-			text = "//go:build go1." + strconv.Itoa(goMin) + "\n\n" + text
+			text = "//go:build go1." + strconv.Itoa(minGoMinorVersion) + "\n\n" + text
 		}
-		path = filepath.Join(h.kitFolder(), filepath.FromSlash(path))
+		path = filepath.Join(h.kitDir(), filepath.FromSlash(path))
 		if err := os.MkdirAll(filepath.Dir(path), 0777); err != nil {
 			return err
 		}

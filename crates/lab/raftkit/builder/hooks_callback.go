@@ -4,13 +4,13 @@ import "strings"
 
 // A TinyKV store receives each request with a Callback, and responds by calling its Done method.
 
-// requestSent is inserted at the start of SendRaftCommand.
-const requestSent = " if CALLBACK != nil && len(REQUEST.Requests) == 1 { CALLBACK.Raftkit.Sent(" +
+// requestSentHook is inserted at the start of SendRaftCommand.
+const requestSentHook = " if CALLBACK != nil && len(REQUEST.Requests) == 1 { CALLBACK.Raftkit.Sent(" +
 	"REQUEST.Header.Peer.GetStoreId(), REQUEST.Header.RegionId, int(REQUEST.Requests[0].CmdType)) }; "
 
-// describeResponse summarizes a response, including one that was stored in the callback before
-// Done(nil).
-const describeResponse = `
+// describeResponseSource summarizes a response, including one that was stored in the callback
+// before Done(nil).
+const describeResponseSource = `
 func (cb *Callback) raftkitResponse(given *raft_cmdpb.RaftCmdResponse) (r raftkit.Response) {
 	if given == nil {
 		given = cb.Resp
@@ -29,15 +29,18 @@ func (cb *Callback) raftkitResponse(given *raft_cmdpb.RaftCmdResponse) (r raftki
 // hookCallbacks instruments Callback to detect responses that do not match their requests.
 func (f *sourceFile) hookCallbacks() {
 	if f.addField("Callback", "Raftkit raftkit.Callback") {
-		f.footer += describeResponse
+		f.footer += describeResponseSource
 	}
 	for _, function := range f.functions() {
 		switch begin, name := function.Body.Lbrace+1, function.Name.Name; {
 		case name == "SendRaftCommand":
-			names := strings.NewReplacer("REQUEST", nameOf(function, 0), "CALLBACK", nameOf(function, 1))
-			f.insert(begin, names.Replace(requestSent))
-		case name == "Done" && receiver(function) == "Callback" && len(receiverNames(function)) > 0:
-			text := " if CB != nil { CB.Raftkit.Done(CB.raftkitResponse(" + nameOf(function, 0) + ")) }; "
+			names := strings.NewReplacer("REQUEST", paramName(function, 0), "CALLBACK",
+				paramName(function, 1))
+			f.insert(begin, names.Replace(requestSentHook))
+		case name == "Done" && receiverType(function) == "Callback" &&
+			len(receiverNames(function)) > 0:
+			text := " if CB != nil { CB.Raftkit.Done(CB.raftkitResponse(" + paramName(function,
+				0) + ")) }; "
 			f.insert(begin, strings.Replace(text, "CB", receiverNames(function)[0].Name, -1))
 		}
 	}

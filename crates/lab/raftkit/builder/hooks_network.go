@@ -19,27 +19,27 @@ func hookNetwork(f *sourceFile) {
 		return true
 	})
 	for _, function := range f.functions() {
-		if receiver(function) == "ClientEnd" {
+		if receiverType(function) == "ClientEnd" {
 			f.wrapCall(function)
 		}
-		switch receiver(function) + "." + function.Name.Name {
+		switch receiverType(function) + "." + function.Name.Name {
 		case "Server.dispatch":
 			f.wrapDispatch(function)
 		case "Network.MakeEnd":
 			s := f.signature(function)
 			f.replace(function.Name, "raftkitMakeEnd")
-			f.after(function, fmt.Sprintf(`func (raftkitSelf %s) MakeEnd(%s) %s {
+			f.appendWrapper(function, fmt.Sprintf(`func (raftkitSelf %s) MakeEnd(%s) %s {
 	end := raftkitSelf.raftkitMakeEnd(%s)
-	raftkit.EndMade(raftkitSelf, end, p0)
+	raftkit.EndpointCreated(raftkitSelf, end, p0)
 	return end
 }`, f.source(function.Recv.List[0].Type), s.parameters, s.results, s.arguments))
 		case "Network.Connect", "Network.Enable":
-			hook := map[string]string{"Connect": "EndConnected", "Enable": "LinkEnabled"}
+			hook := map[string]string{"Connect": "EndpointConnected", "Enable": "LinkEnabled"}
 			f.insert(function.Body.Lbrace+1, fmt.Sprintf(" raftkit.%s(%s, %s); ",
-				hook[function.Name.Name], nameOf(function, 0), nameOf(function, 1)))
+				hook[function.Name.Name], paramName(function, 0), paramName(function, 1)))
 		case "Network.Reliable", "Network.LongReordering", "Network.LongDelays":
 			f.insert(function.Body.Lbrace+1, fmt.Sprintf(" raftkit.NetworkSet(%q, %s); ",
-				function.Name.Name, nameOf(function, 0)))
+				function.Name.Name, paramName(function, 0)))
 		}
 	}
 }
@@ -47,7 +47,7 @@ func hookNetwork(f *sourceFile) {
 // wrapCall wraps a method that sends a request: Call, or a student's variant with extra parameters.
 // The last three parameters are the handler name, the arguments and the reply.
 func (f *sourceFile) wrapCall(function *ast.FuncDecl) {
-	s, request := f.signature(function), f.newRequest(function)
+	s, request := f.signature(function), f.findRequestInit(function)
 	handler := len(s.types) - 3
 	if request == nil || handler < 0 || s.types[handler] != "string" {
 		return
@@ -56,18 +56,18 @@ func (f *sourceFile) wrapCall(function *ast.FuncDecl) {
 	f.replace(function.Name, "raftkit"+name)
 	f.insert(function.Type.Params.Opening+1, "raftkitID int, ")
 	f.insert(request.End(), fmt.Sprintf("; %s.raftkitID = raftkitID", f.source(request.Lhs[0])))
-	f.after(function, fmt.Sprintf(`func (raftkitSelf %[1]s) %[2]s(%[3]s) %[4]s {
-	raftkit.RequestLeaves(raftkitSelf, %[7]s)
-	call := raftkit.CallBegins(raftkitSelf, %[6]s, %[7]s)
+	f.appendWrapper(function, fmt.Sprintf(`func (raftkitSelf %[1]s) %[2]s(%[3]s) %[4]s {
+	raftkit.BeforeRequest(raftkitSelf, %[7]s)
+	call := raftkit.CallStarted(raftkitSelf, %[6]s, %[7]s)
 	ok := raftkitSelf.raftkit%[2]s(call, %[5]s)
-	raftkit.CallEnds(call, ok, %[8]s)
+	raftkit.CallFinished(call, ok, %[8]s)
 	return ok
 }`, f.source(function.Recv.List[0].Type), name, s.parameters, s.results, s.arguments,
-		parameter(handler), parameter(handler+1), parameter(handler+2)))
+		generatedParamName(handler), generatedParamName(handler+1), generatedParamName(handler+2)))
 }
 
-// newRequest returns the statement "req := reqMsg{}", or nil.
-func (f *sourceFile) newRequest(function *ast.FuncDecl) *ast.AssignStmt {
+// findRequestInit returns the statement "req := reqMsg{}", or nil.
+func (f *sourceFile) findRequestInit(function *ast.FuncDecl) *ast.AssignStmt {
 	for _, statement := range function.Body.List {
 		set, ok := statement.(*ast.AssignStmt)
 		if ok && set.Tok == token.DEFINE && strings.Contains(f.source(set.Rhs[0]), "reqMsg") {
@@ -81,14 +81,14 @@ func (f *sourceFile) wrapDispatch(function *ast.FuncDecl) {
 	s, request := f.signature(function), ""
 	for i, goType := range s.types {
 		if strings.HasSuffix(goType, "reqMsg") {
-			request = parameter(i)
+			request = generatedParamName(i)
 		}
 	}
 	f.replace(function.Name, "raftkitDispatch")
-	f.after(function, fmt.Sprintf(`func (raftkitSelf %s) dispatch(%s) (raftkitLost %s) {
-	if raftkit.RequestArrives(%s.raftkitID) {
+	f.appendWrapper(function, fmt.Sprintf(`func (raftkitSelf %s) dispatch(%s) (raftkitLost %s) {
+	if raftkit.DeliverRequest(%s.raftkitID) {
 		reply := raftkitSelf.raftkitDispatch(%s)
-		if raftkit.ReplyLeaves(%s.raftkitID) {
+		if raftkit.DeliverReply(%s.raftkitID) {
 			return reply
 		}
 	}
@@ -97,8 +97,8 @@ func (f *sourceFile) wrapDispatch(function *ast.FuncDecl) {
 		s.arguments, request))
 }
 
-// nameOf returns the name of the parameter at the given position, or "nil" if there is none.
-func nameOf(function *ast.FuncDecl, number int) string {
+// paramName returns the name of the parameter at the given position, or "nil" if there is none.
+func paramName(function *ast.FuncDecl, number int) string {
 	for _, field := range function.Type.Params.List {
 		for _, name := range field.Names {
 			if number == 0 {

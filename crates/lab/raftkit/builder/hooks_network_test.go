@@ -29,11 +29,11 @@ func (rs *Server) dispatch(req reqMsg, to string) replyMsg { return replyMsg{} }
 		t.Fatal(err)
 	}
 	hookNetwork(file)
-	got := file.edited()
-	for _, want := range []string{"CallBegins(raftkitSelf, p1, p2)", "CallEnds(call, ok, p3)",
-		"RequestArrives(p0.raftkitID)", ") Forward("} {
+	got := file.editedText()
+	for _, want := range []string{"CallStarted(raftkitSelf, p1, p2)", "CallFinished(call, ok, p3)",
+		"DeliverRequest(p0.raftkitID)", ") Forward("} {
 		if !strings.Contains(got, want) {
-			t.Errorf("no %s in %s", want, got)
+			t.Errorf("missing %s in %s", want, got)
 		}
 	}
 }

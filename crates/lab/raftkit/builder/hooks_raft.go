@@ -16,11 +16,11 @@ import (
 func (h *hooks) hookImports(f *sourceFile) {
 	for _, spec := range f.syntax.Imports {
 		path, _ := strconv.Unquote(spec.Path.Value)
-		if relative := h.relative(path); relative != path {
+		if relative := h.normalizeImport(path); relative != path {
 			f.replace(spec.Path, strconv.Quote(relative))
 		}
 		switch {
-		case h.missing.locks:
+		case h.disabledHooks.locks:
 		case path == "sync":
 			f.replace(spec.Path, `"raftkit/sync"`)
 		case path == "github.com/sasha-s/go-deadlock":
@@ -33,11 +33,11 @@ func (h *hooks) hookImports(f *sourceFile) {
 	}
 }
 
-// relative normalizes an import path. Some solutions mix "labrpc" and "../labrpc", which would be
-// two distinct packages.
-func (l *lab) relative(path string) string {
+// normalizeImport normalizes an import path. Some solutions mix "labrpc" and "../labrpc", which
+// would be two distinct packages.
+func (l *lab) normalizeImport(path string) string {
 	if l.isRelative && !strings.ContainsAny(path, "./") {
-		if _, err := os.Stat(filepath.Join(l.folder, "..", path)); err == nil {
+		if _, err := os.Stat(filepath.Join(l.dir, "..", path)); err == nil {
 			return "../" + path
 		}
 	}
@@ -51,12 +51,13 @@ func (h *hooks) hookFunctions(f *sourceFile, server string, all map[string]*ast.
 		switch {
 		case function.Recv == nil && name == "Make":
 			f.wrapMake(function)
-		case receiver(function) == server:
+		case receiverType(function) == server:
 			if body, ok := wrappers[name]; ok {
 				f.wrapMethod(function, body)
 			}
-			canAsk := !h.missing.locks && !waits(function, all, map[*ast.FuncDecl]bool{})
-			if name == "GetState" && canAsk {
+			canCallGetState := !h.disabledHooks.locks &&
+				!mayBlock(function, all, map[*ast.FuncDecl]bool{})
+			if name == "GetState" && canCallGetState {
 				f.copyGetState(function, h.lockFunctions)
 			}
 		}
@@ -66,16 +67,16 @@ func (h *hooks) hookFunctions(f *sourceFile, server string, all map[string]*ast.
 func (f *sourceFile) wrapMake(function *ast.FuncDecl) {
 	s := f.signature(function)
 	persister, applyCh := "nil", "nil"
-	for i, of := range s.types {
+	for i, typ := range s.types {
 		switch {
-		case strings.HasSuffix(of, "Persister"):
-			persister = parameter(i)
-		case strings.Contains(of, "chan "):
-			applyCh = parameter(i)
+		case strings.HasSuffix(typ, "Persister"):
+			persister = generatedParamName(i)
+		case strings.Contains(typ, "chan "):
+			applyCh = generatedParamName(i)
 		}
 	}
 	f.replace(function.Name, "raftkitMake")
-	f.after(function, fmt.Sprintf(`func Make(%s) %s {
+	f.appendWrapper(function, fmt.Sprintf(`func Make(%s) %s {
 	raftkitServer := raftkit.MakeCalled(p0, p1, %s, %s)
 	raftkitRaft := raftkitMake(%s)
 	raftkitServer.MakeReturned(raftkitRaft)
@@ -109,12 +110,12 @@ func (f *sourceFile) wrapMethod(function *ast.FuncDecl, body string) {
 		isReturned = "return "
 	}
 	body = strings.Replace(body, "RETURN ", isReturned, 1)
-	f.after(function, fmt.Sprintf("func (raftkitSelf %s) %s(%s) %s {\n\t%s\n}",
+	f.appendWrapper(function, fmt.Sprintf("func (raftkitSelf %s) %s(%s) %s {\n\t%s\n}",
 		f.source(function.Recv.List[0].Type), name, s.parameters, s.results,
 		strings.Replace(body, "CALL", call, 1)))
 }
 
-var prints = regexp.MustCompile(`(?i)print|debug|log|trace|dump|info`)
+var loggingFuncName = regexp.MustCompile(`(?i)print|debug|log|trace|dump|info`)
 
 // copyGetState adds two copies of GetState with logging removed, so that the kit can ask any
 // solution whether it is the leader. The first copy reveals which mutex guards the state. The
@@ -132,7 +133,7 @@ func (f *sourceFile) copyGetState(function *ast.FuncDecl, locks lockFunctions) {
 		switch node := node.(type) {
 		case *ast.AssignStmt:
 			call, ok := node.Rhs[0].(*ast.CallExpr)
-			hasTicket = hasTicket || ok && locks.has(methodOf(call))
+			hasTicket = hasTicket || ok && locks.has(methodName(call))
 		case *ast.ExprStmt:
 			call, _ = node.X.(*ast.CallExpr)
 		case *ast.DeferStmt:
@@ -142,10 +143,10 @@ func (f *sourceFile) copyGetState(function *ast.FuncDecl, locks lockFunctions) {
 			return true
 		}
 		_, isDeferred := node.(*ast.DeferStmt)
-		if !isDeferred && prints.MatchString(f.source(call.Fun)) {
-			quiet = append(quiet, replaced(call.Fun, "raftkit.Nothing"))
-			locked = append(locked, replaced(call.Fun, "raftkit.Nothing"))
-		} else if locks.has(methodOf(call)) {
+		if !isDeferred && loggingFuncName.MatchString(f.source(call.Fun)) {
+			quiet = append(quiet, replaced(call.Fun, "raftkit.Discard"))
+			locked = append(locked, replaced(call.Fun, "raftkit.Discard"))
+		} else if locks.has(methodName(call)) {
 			// Keep the call in a closure, so that the variables in it are still used.
 			locked = append(locked, replaced(node, "_ = func() { "+f.source(call)+" }"))
 			return false
@@ -157,14 +158,15 @@ func (f *sourceFile) copyGetState(function *ast.FuncDecl, locks lockFunctions) {
 		locked = append(locked[:1], quiet[1:]...)
 	}
 	text := f.text[from:f.offset(function.Body.End())]
-	f.after(function, "func "+applyEdits(text, quiet))
-	f.after(function, "func "+applyEdits(text, locked))
+	f.appendWrapper(function, "func "+applyEdits(text, quiet))
+	f.appendWrapper(function, "func "+applyEdits(text, locked))
 }
 
-// waits reports whether a function, or any that it calls, waits for other goroutines other than
+// mayBlock reports whether a function, or any that it calls, waits for other goroutines other than
 // through a mutex. A server that guards its state with a channel cannot be queried at arbitrary
 // times.
-func waits(function *ast.FuncDecl, all map[string]*ast.FuncDecl, seen map[*ast.FuncDecl]bool) bool {
+func mayBlock(function *ast.FuncDecl, all map[string]*ast.FuncDecl,
+	seen map[*ast.FuncDecl]bool) bool {
 	seen[function] = true
 	found := false
 	ast.Inspect(function.Body, func(node ast.Node) bool {
@@ -183,14 +185,15 @@ func waits(function *ast.FuncDecl, all map[string]*ast.FuncDecl, seen map[*ast.F
 			}
 			next := all[name]
 			found = found || name == "Wait" || name == "Sleep" ||
-				next != nil && !seen[next] && !prints.MatchString(name) && waits(next, all, seen)
+				next != nil && !seen[next] && !loggingFuncName.MatchString(name) &&
+					mayBlock(next, all, seen)
 		}
 		return !found
 	})
 	return found
 }
 
-var apply = regexp.MustCompile(`(?i)apply`)
+var applyChannelName = regexp.MustCompile(`(?i)apply`)
 
 // hookApplyChannels traces what the tester receives from an apply channel, and lets the kit delay
 // sends on it.
@@ -199,28 +202,28 @@ func hookApplyChannels(f *sourceFile) {
 		switch node := node.(type) {
 		case *ast.RangeStmt:
 			if node.Value == nil && node.Key != nil {
-				f.showApplied(node.X, node.Key, node.Body.Lbrace+1, " ", "; ")
+				f.hookApplyReceive(node.X, node.Key, node.Body.Lbrace+1, " ", "; ")
 			}
 		case *ast.BlockStmt:
 			for _, statement := range node.List {
-				if from, message := received(statement); from != nil {
-					f.showApplied(from, message, statement.End(), "; ", "")
+				if from, message := receiveOperands(statement); from != nil {
+					f.hookApplyReceive(from, message, statement.End(), "; ", "")
 				}
 				if send, ok := statement.(*ast.SendStmt); ok && isApplyChannel(send.Chan) {
-					f.insert(send.Pos(), "raftkit.ApplyBegins("+f.source(send.Chan)+"); ")
+					f.insert(send.Pos(), "raftkit.BeforeApplySend("+f.source(send.Chan)+"); ")
 				}
 			}
 		case *ast.CommClause:
-			if from, message := received(node.Comm); from != nil {
-				f.showApplied(from, message, node.Colon+1, " ", "; ")
+			if from, message := receiveOperands(node.Comm); from != nil {
+				f.hookApplyReceive(from, message, node.Colon+1, " ", "; ")
 			}
 		}
 		return true
 	})
 }
 
-// received returns the operands of "message := <-channel", or nil for other statements.
-func received(statement ast.Stmt) (from, message ast.Expr) {
+// receiveOperands returns the operands of "message := <-channel", or nil for other statements.
+func receiveOperands(statement ast.Stmt) (from, message ast.Expr) {
 	if set, ok := statement.(*ast.AssignStmt); ok && len(set.Rhs) == 1 {
 		if arrow, ok := set.Rhs[0].(*ast.UnaryExpr); ok && arrow.Op == token.ARROW {
 			return arrow.X, set.Lhs[0]
@@ -235,10 +238,10 @@ func isApplyChannel(channel ast.Expr) bool {
 	if field, isField := channel.(*ast.SelectorExpr); isField {
 		name, ok = field.Sel, true
 	}
-	return ok && apply.MatchString(name.Name)
+	return ok && applyChannelName.MatchString(name.Name)
 }
 
-func (f *sourceFile) showApplied(from, message ast.Expr, at token.Pos, before, after string) {
+func (f *sourceFile) hookApplyReceive(from, message ast.Expr, at token.Pos, before, after string) {
 	to, isNamed := message.(*ast.Ident)
 	if isNamed && to.Name != "_" && isApplyChannel(from) {
 		call := fmt.Sprintf("raftkit.Applied(%s, %s)", f.source(from), to.Name)
@@ -246,31 +249,31 @@ func (f *sourceFile) showApplied(from, message ast.Expr, at token.Pos, before, a
 	}
 }
 
-// hookTurns counts the iterations of loops that may busy-wait, and lets the kit delay the start of
-// goroutines.
-func hookTurns(f *sourceFile) {
+// hookLoopsAndGoroutines counts the iterations of loops that may busy-wait, and lets the kit delay
+// the start of goroutines.
+func hookLoopsAndGoroutines(f *sourceFile) {
 	ast.Inspect(f.syntax, func(node ast.Node) bool {
 		switch node := node.(type) {
 		case *ast.ForStmt:
 			if node.Post == nil {
-				f.insert(node.Body.Lbrace+1, " raftkit.LoopTurned(); ")
+				f.insert(node.Body.Lbrace+1, " raftkit.OnLoopIteration(); ")
 			}
-			if !f.isTest() && receives(node.Body) {
-				f.insert(node.Body.Lbrace+1, " raftkit.LoopWaits(); ")
+			if !f.isTest() && hasChannelReceive(node.Body) {
+				f.insert(node.Body.Lbrace+1, " raftkit.OnEventLoopIteration(); ")
 			}
 		case *ast.GoStmt:
 			if function, ok := node.Call.Fun.(*ast.FuncLit); ok {
-				f.insert(function.Body.Lbrace+1, " raftkit.GoroutineBegins(); ")
+				f.insert(function.Body.Lbrace+1, " raftkit.GoroutineStarted(); ")
 			}
 		}
 		return true
 	})
 }
 
-// receives reports whether a loop body directly receives from a channel.
-func receives(body *ast.BlockStmt) bool {
+// hasChannelReceive reports whether a loop body directly receives from a channel.
+func hasChannelReceive(body *ast.BlockStmt) bool {
 	for _, statement := range body.List {
-		if from, _ := received(statement); from != nil {
+		if from, _ := receiveOperands(statement); from != nil {
 			return true
 		}
 		if _, ok := statement.(*ast.SelectStmt); ok {
@@ -283,7 +286,7 @@ func receives(body *ast.BlockStmt) bool {
 // hookPersister traces what a server persists, and its size.
 func hookPersister(f *sourceFile) {
 	for _, function := range f.functions() {
-		if receiver(function) != "Persister" || !strings.HasPrefix(function.Name.Name, "Save") {
+		if receiverType(function) != "Persister" || !strings.HasPrefix(function.Name.Name, "Save") {
 			continue
 		}
 		saved := []string{"nil"}
@@ -301,5 +304,5 @@ func hookPersister(f *sourceFile) {
 	}
 }
 
-// parameter returns the generated name of parameter i.
-func parameter(i int) string { return "p" + strconv.Itoa(i) }
+// generatedParamName returns the generated name of parameter i.
+func generatedParamName(i int) string { return "p" + strconv.Itoa(i) }

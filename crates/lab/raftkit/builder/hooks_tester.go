@@ -36,7 +36,7 @@ func hookTester(f *sourceFile) {
 
 // hookRunDaemon captures the tester's network and gives the tester a fixed working directory.
 func (f *sourceFile) hookRunDaemon(function *ast.FuncDecl) {
-	f.insert(function.Body.Lbrace+1, " raftkitNet = "+nameOf(function, 0)+"; ")
+	f.insert(function.Body.Lbrace+1, " raftkitNet = "+paramName(function, 0)+"; ")
 	f.footer += "\nvar raftkitNet *labrpc.Network\n\n" +
 		"func raftkitFolder() (string, error) { return \"/src\", nil }\n"
 	ast.Inspect(function.Body, func(node ast.Node) bool {
@@ -50,7 +50,7 @@ func (f *sourceFile) hookRunDaemon(function *ast.FuncDecl) {
 // hookInitDaemon makes a server use its own arguments instead of os.Args, and connects it directly
 // to the tester's network.
 func (f *sourceFile) hookInitDaemon(function *ast.FuncDecl) {
-	arguments := nameOf(function, 0)
+	arguments := paramName(function, 0)
 	ast.Inspect(function.Body, func(node ast.Node) bool {
 		switch node := node.(type) {
 		case *ast.SelectorExpr:
@@ -80,7 +80,7 @@ func (h *hooks) hookProgram(f *sourceFile) {
 		}
 		name := function.Name.Name
 		call := fmt.Sprintf("InitDaemon(os.Args[1:], %s.%s)", f.syntax.Name.Name, name)
-		for _, program := range programsAbove(h.folder) {
+		for _, program := range findMainPrograms(h.dir) {
 			if text, _ := os.ReadFile(program); !strings.Contains(string(text), call) {
 				continue
 			}
@@ -93,11 +93,12 @@ func init() {
 	}
 }
 
-// programsAbove lists the Go files in every directory named main in folder or one of its ancestors.
-func programsAbove(folder string) []string {
+// findMainPrograms lists the Go files in every directory named main in folder or one of its
+// ancestors.
+func findMainPrograms(dir string) []string {
 	var all []string
-	for ; folder != filepath.Dir(folder); folder = filepath.Dir(folder) {
-		programs := filepath.Join(folder, "main")
+	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		programs := filepath.Join(dir, "main")
 		entries, _ := os.ReadDir(programs)
 		for _, entry := range entries {
 			if strings.HasSuffix(entry.Name(), ".go") {

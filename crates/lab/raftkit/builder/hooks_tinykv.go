@@ -12,8 +12,8 @@ import (
 // TinyKV fixes the names of types and fields, and each store drives its peers from one goroutine.
 // Hooking a few functions therefore reveals the whole state, and locks need no hooks.
 
-// databases maps the storage packages that TinyKV imports to the kit's replacements.
-var databases = map[string]string{
+// storageReplacements maps the storage packages that TinyKV imports to the kit's replacements.
+var storageReplacements = map[string]string{
 	"github.com/Connor1996/badger":         "raftkit/badger",
 	"github.com/Connor1996/badger/options": "raftkit/badger/options",
 	"github.com/Connor1996/badger/table":   "raftkit/badger/table",
@@ -24,42 +24,44 @@ var databases = map[string]string{
 
 // writeTinyKV creates the instrumented copies of TinyKV's files.
 func (h *hooks) writeTinyKV() error {
-	if h.missing.peers {
-		h.notes = append(h.notes, "the state of peers is not shown: a hook does not compile here.")
+	if h.disabledHooks.peers {
+		h.notes = append(h.notes, "peer states are not shown because a hook failed to compile.")
 	}
-	if h.missing.callbacks {
-		h.notes = append(h.notes, "responses are not checked: your Callback is not that of the course.")
+	if h.disabledHooks.callbacks {
+		h.notes = append(h.notes,
+			"responses are not checked because your Callback differs from the course's.")
 	}
-	for _, one := range h.packages {
-		path := h.pathIn(one)
+	for _, pkg := range h.packages {
+		path := h.packagePath(pkg)
 		if path == "" {
 			continue
 		}
-		files, err := h.parse(one, one.Dir == h.folder)
+		files, err := h.parse(pkg, pkg.Dir == h.dir)
 		if err != nil {
 			return err
 		}
-		if path == raftTests && h.hasStores() && !h.missing.peers && !h.missing.assignments {
+		if path == raftTests && h.hasStores() && !h.disabledHooks.peers &&
+			!h.disabledHooks.assignments {
 			h.assignments = hookAssignments(files, "Raft")
 		}
-		hasEntries := keepsEntries(files)
+		hasEntries := hasEntriesField(files)
 		for _, file := range files {
 			file.hookDatabases()
-			if h.isOfStudent(one) {
-				hookTurns(file)
+			if h.isStudentPackage(pkg) {
+				hookLoopsAndGoroutines(file)
 			}
 			h.hookTinyKV(path, file, hasEntries)
 		}
-		if one.Dir == h.folder && len(files) > 0 {
-			files[0].footer += "\nfunc init() { raftkit.BeginStores() }\n"
+		if pkg.Dir == h.dir && len(files) > 0 {
+			files[0].footer += "\nfunc init() { raftkit.InitStores() }\n"
 			if err := h.addPowerTest(); err != nil {
 				return err
 			}
-			if err := h.addStoresByHand(); err != nil {
+			if err := h.addInteractiveStoreTest(); err != nil {
 				return err
 			}
 		}
-		if err := h.copy(files); err != nil {
+		if err := h.writeCopies(files); err != nil {
 			return err
 		}
 	}
@@ -76,39 +78,39 @@ const (
 // addPowerTest adds a test in which clients write while stores lose power.
 func (h *hooks) addPowerTest() error {
 	h.added = nil
-	if !h.hasStores() || h.missing.power {
+	if !h.hasStores() || h.disabledHooks.power {
 		return nil
 	}
 	h.added = []string{powerTest}
 	text := strings.Replace(kitFiles["power/power.go"], "MODULE", h.tinykvModule(), 1)
 	text = strings.TrimPrefix(text, "//go:build ignore\n")
-	return h.copyAs(filepath.Join(h.folder, powerFile), text)
+	return h.writeOverlay(filepath.Join(h.dir, powerFile), text)
 }
 
 func (f *sourceFile) hookDatabases() {
 	for _, spec := range f.syntax.Imports {
 		path, _ := strconv.Unquote(spec.Path.Value)
-		if ours := databases[path]; ours != "" {
-			f.replace(spec.Path, strconv.Quote(ours))
+		if substitute := storageReplacements[path]; substitute != "" {
+			f.replace(spec.Path, strconv.Quote(substitute))
 		}
 	}
 }
 
-func (h *hooks) hasStores() bool { return h.pathIn(goPackage{Dir: h.folder}) == storeTests }
+func (h *hooks) hasStores() bool { return h.packagePath(goPackage{Dir: h.dir}) == storeTests }
 
 // hookTinyKV instruments a file of the package at path. The 2A and 3A tests run each Raft in
 // isolation, so peer states are not traced there.
 func (h *hooks) hookTinyKV(path string, f *sourceFile, hasEntries bool) {
 	switch path {
 	case raftTests:
-		if h.hasStores() && !h.missing.peers {
+		if h.hasStores() && !h.disabledHooks.peers {
 			f.hookRaft(hasEntries)
 		}
 	case "log":
 		f.hookLog()
 	case "kv/raftstore", "kv/raftstore/message":
 		f.hookNewPeer()
-		if !h.missing.callbacks {
+		if !h.disabledHooks.callbacks {
 			f.hookCallbacks()
 		}
 	case storeTests:
@@ -117,48 +119,49 @@ func (h *hooks) hookTinyKV(path string, f *sourceFile, hasEntries bool) {
 	}
 }
 
-// changing maps each method that can change a peer to the selector from its receiver to the Raft.
-var changing = map[string]string{
+// mutatingMethods maps each method that can change a peer to the selector from its receiver to the
+// Raft.
+var mutatingMethods = map[string]string{
 	"Raft.Step": "", "Raft.tick": "", "Raft.addNode": "", "Raft.removeNode": "",
 	"RawNode.Ready": ".Raft", "RawNode.Advance": ".Raft",
 }
 
-// hookRaft traces a peer's state whenever one of the methods in changing returns.
+// hookRaft traces a peer's state whenever one of the mutatingMethods returns.
 func (f *sourceFile) hookRaft(hasEntries bool) {
 	for _, function := range f.functions() {
-		name := receiver(function) + "." + function.Name.Name
-		way, ok := changing[name]
+		name := receiverType(function) + "." + function.Name.Name
+		selector, ok := mutatingMethods[name]
 		names := receiverNames(function)
 		if !ok || len(names) == 0 {
 			continue
 		}
-		raft := names[0].Name + way
+		raft := names[0].Name + selector
 		text := fmt.Sprintf(" %s.raftkitEnter(); defer %s.raftkitPeer.Leave(); ", raft, raft)
 		switch name {
 		case "Raft.Step":
-			text += fmt.Sprintf("%s.raftkitPeer.Handles(%s, len(%s.msgs)); ", raft,
-				messageIn(nameOf(function, 0)), raft)
+			text += fmt.Sprintf("%s.raftkitPeer.OnMessage(%s, len(%s.msgs)); ", raft,
+				messageLiteral(paramName(function, 0)), raft)
 		case "Raft.addNode", "Raft.removeNode":
-			text += raft + ".raftkitPeer.ChangesMembers(); "
+			text += raft + ".raftkitPeer.OnConfChange(); "
 		case "Raft.tick":
-			text += raft + ".raftkitPeer.Ticks(); "
+			text += raft + ".raftkitPeer.OnTick(); "
 		case "RawNode.Advance":
-			text += raft + ".raftkitPeer.Advances(); "
+			text += raft + ".raftkitPeer.OnAdvance(); "
 		}
 		f.insert(function.Body.Lbrace+1, text)
 	}
 	if f.addField("Raft", "raftkitPeer raftkit.Peer") {
 		terms := ""
 		if hasEntries {
-			terms = termInMemory
+			terms = inMemoryTermSource
 		}
-		parts := strings.NewReplacer("MESSAGE", messageIn("r.msgs[nth]"), "TERMS", terms)
-		f.footer += parts.Replace(enterRaft)
+		parts := strings.NewReplacer("MESSAGE", messageLiteral("r.msgs[nth]"), "TERMS", terms)
+		f.footer += parts.Replace(enterRaftSource)
 	}
 }
 
-// messageIn returns an expression that converts the named message to a raftkit.Message.
-func messageIn(name string) string {
+// messageLiteral returns an expression that converts the named message to a raftkit.Message.
+func messageLiteral(name string) string {
 	return strings.Replace("raftkit.Message{Kind: int(M.MsgType), Entries: len(M.Entries), "+
 		"From: M.From, To: M.To, Term: M.Term, LogTerm: M.LogTerm, Index: M.Index, "+
 		"Commit: M.Commit, Reject: M.Reject}", "M.", name+".", -1)
@@ -167,8 +170,8 @@ func messageIn(name string) string {
 // entriesField matches the course's declaration of RaftLog.entries.
 var entriesField = regexp.MustCompile(`(?s)type RaftLog struct \{[^}]*\n\s*entries\s+\[\]pb\.Entry`)
 
-// keepsEntries reports whether RaftLog still has the course's entries field.
-func keepsEntries(files []*sourceFile) bool {
+// hasEntriesField reports whether RaftLog still has the course's entries field.
+func hasEntriesField(files []*sourceFile) bool {
 	for _, f := range files {
 		if entriesField.MatchString(f.text) {
 			return true
@@ -177,16 +180,16 @@ func keepsEntries(files []*sourceFile) bool {
 	return false
 }
 
-// termInMemory is tried before the student's Term method. Some solutions query storage first, which
-// holds overwritten entries until the next Ready is persisted.
-const termInMemory = `if all := r.RaftLog.entries; len(all) > 0 {
+// inMemoryTermSource is tried before the student's Term method. Some solutions query storage first,
+// which holds overwritten entries until the next Ready is persisted.
+const inMemoryTermSource = `if all := r.RaftLog.entries; len(all) > 0 {
 				at := index - all[0].Index
 				if at < uint64(len(all)) && all[at].Index == index && all[at].Term > 0 {
 					return all[at].Term, nil
 				}
 			}`
 
-const enterRaft = `
+const enterRaftSource = `
 func (r *Raft) raftkitEnter() {
 	p := &r.raftkitPeer
 	if p.Read == nil {
@@ -197,9 +200,9 @@ func (r *Raft) raftkitEnter() {
 			return first
 		}
 		p.Commit = func() uint64 { return r.RaftLog.committed }
-		p.Read = func() raftkit.PeerNumbers {
-			return raftkit.PeerNumbers{ID: r.id, Term: r.Term, Vote: r.Vote,
-				Leads: r.State == StateLeader, Commit: r.RaftLog.committed,
+		p.Read = func() raftkit.PeerState {
+			return raftkit.PeerState{ID: r.id, Term: r.Term, Vote: r.Vote,
+				IsLeader: r.State == StateLeader, Commit: r.RaftLog.committed,
 				Applied: r.RaftLog.applied, Last: r.RaftLog.LastIndex(), Messages: len(r.msgs)}
 		}
 		p.TermOf = func(index uint64) (uint64, error) {
@@ -207,7 +210,7 @@ func (r *Raft) raftkitEnter() {
 			return r.RaftLog.Term(index)
 		}
 		p.Members = func() []uint64 { return nodes(r) }
-		p.Sends = func(nth int) raftkit.Message { return MESSAGE }
+		p.QueuedMessage = func(nth int) raftkit.Message { return MESSAGE }
 	}
 	p.Enter()
 }
@@ -224,7 +227,7 @@ func receiverNames(function *ast.FuncDecl) []*ast.Ident {
 func (f *sourceFile) hookLog() {
 	for _, function := range f.functions() {
 		level := ""
-		switch receiver(function) + "." + function.Name.Name {
+		switch receiverType(function) + "." + function.Name.Name {
 		case "Logger.SetLevel":
 			level = "LOG_LEVEL_FATAL"
 		case "Logger.SetLevelByString":
@@ -232,7 +235,7 @@ func (f *sourceFile) hookLog() {
 		default:
 			continue
 		}
-		f.insert(function.Body.Lbrace+1, fmt.Sprintf(" %s = %s; ", nameOf(function, 0), level))
+		f.insert(function.Body.Lbrace+1, fmt.Sprintf(" %s = %s; ", paramName(function, 0), level))
 	}
 }
 
@@ -254,11 +257,12 @@ func (f *sourceFile) hookNewPeer() {
 		}
 		text := ""
 		if engines := names["*engine_util.Engines"]; engines != "" {
-			text = " raftkit.DisksOf(PEER.GetStoreId(), " + engines + ".Kv, " + engines + ".Raft);"
+			text = " raftkit.RegisterDatabases(PEER.GetStoreId(), " +
+				engines + ".Kv, " + engines + ".Raft);"
 		}
 		text += " for _, one := range REGION.GetPeers() " +
-			"{ raftkit.PeerKnown(REGION.GetId(), one.GetStoreId(), one.GetId()) }; " +
-			"raftkitSaved, _ := REGION.Marshal(); raftkit.PeerMade(REGION.GetId(), " +
+			"{ raftkit.RegisterPeer(REGION.GetId(), one.GetStoreId(), one.GetId()) }; " +
+			"raftkitSaved, _ := REGION.Marshal(); raftkit.PeerCreated(REGION.GetId(), " +
 			"PEER.GetStoreId(), PEER.GetId(), len(REGION.GetPeers()), raftkitSaved); "
 		text = strings.Replace(text, "PEER", peer, -1)
 		f.insert(function.Body.Lbrace+1, strings.Replace(text, "REGION", region, -1))
@@ -270,21 +274,23 @@ func (f *sourceFile) hookNewPeer() {
 func (f *sourceFile) hookStores() {
 	for _, function := range f.functions() {
 		begin := function.Body.Lbrace + 1
-		switch receiver(function) + "." + function.Name.Name {
+		switch receiverType(function) + "." + function.Name.Name {
 		case "NodeSimulator.CallCommandOnStore":
-			f.insert(begin, fmt.Sprintf(" raftkit.ClientAsks(); if raftkit.IsDown(%s) { return nil, nil }; ",
-				nameOf(function, 0)))
+			f.insert(begin, fmt.Sprintf(" raftkit.BeforeStoreRequest(); "+
+				"if raftkit.IsDown(%s) { return nil, nil }; ",
+				paramName(function, 0)))
 			f.hookReplies(function)
 		case "Cluster.StartServer":
-			f.insert(begin, fmt.Sprintf(" defer raftkit.StoreStarts(%s)(); ", nameOf(function, 0)))
+			f.insert(begin, fmt.Sprintf(" defer raftkit.StoreStarting(%s)(); ",
+				paramName(function, 0)))
 		case "NodeSimulator.StopStore":
-			store := nameOf(function, 0)
-			f.insert(begin, fmt.Sprintf(" raftkit.StoreStops(%s); defer raftkit.StoreStopped(%s); ",
+			store := paramName(function, 0)
+			f.insert(begin, fmt.Sprintf(" raftkit.StoreStopping(%s); defer raftkit.StoreStopped(%s); ",
 				store, store))
 		case "MockTransport.AddFilter":
 			f.insert(begin, strings.Replace(" if f, ok := FILTER.(*PartitionFilter); ok "+
 				"{ raftkit.Partition(f.s1, f.s2) } else { raftkit.FilterAdded(FILTER) }; ",
-				"FILTER", nameOf(function, 0), -1))
+				"FILTER", paramName(function, 0), -1))
 		case "MockTransport.ClearFilters":
 			f.insert(begin, " raftkit.FiltersCleared(); ")
 		case "Cluster.MustPutCF", "Cluster.MustDeleteCF", "Cluster.GetCF", "Cluster.Scan":
@@ -297,17 +303,17 @@ func (f *sourceFile) hookStores() {
 
 // clientCalls holds the wrapper bodies for the tests' client methods, keyed by signature.
 var clientCalls = map[string]string{
-	"string, []byte, []byte": `q := raftkit.StoreAsked("Put", p0, p1, p2)
+	"string, []byte, []byte": `q := raftkit.StoreRequestStarted("Put", p0, p1, p2)
 	CALL
-	raftkit.StoreAnswered(q)`,
-	"string, []byte": `q := raftkit.StoreAsked("Delete", p0, p1)
+	raftkit.StoreRequestFinished(q)`,
+	"string, []byte": `q := raftkit.StoreRequestStarted("Delete", p0, p1)
 	CALL
-	raftkit.StoreAnswered(q)`,
-	"string, []byte ([]byte)": `q := raftkit.StoreAsked("Get", p0, p1)
+	raftkit.StoreRequestFinished(q)`,
+	"string, []byte ([]byte)": `q := raftkit.StoreRequestStarted("Get", p0, p1)
 	value := CALL
-	raftkit.StoreAnswered(q, value)
+	raftkit.StoreRequestFinished(q, value)
 	return value`,
-	"[]byte, []byte ([][]byte)": `ends := raftkit.ScanBegins(p0, p1)
+	"[]byte, []byte ([][]byte)": `ends := raftkit.ScanStarted(p0, p1)
 	values := CALL
 	ends(values)
 	return values`,
@@ -317,8 +323,8 @@ var clientCalls = map[string]string{
 // signature.
 func (f *sourceFile) hookClient(function *ast.FuncDecl) {
 	s := f.signature(function)
-	of := strings.TrimSpace(strings.Join(s.types, ", ") + " " + s.results)
-	if body := clientCalls[of]; body != "" {
+	key := strings.TrimSpace(strings.Join(s.types, ", ") + " " + s.results)
+	if body := clientCalls[key]; body != "" {
 		f.wrapMethod(function, body)
 	}
 }
@@ -343,7 +349,7 @@ func (f *sourceFile) omitMessageTexts(function *ast.FuncDecl) {
 		call, ok := node.(*ast.CallExpr)
 		if ok && (f.source(call.Fun) == "fmt.Sprintf" || f.source(call.Fun) == "fmt.Errorf") {
 			for _, argument := range call.Args[1:] {
-				if f.source(argument) == nameOf(function, 0) {
+				if f.source(argument) == paramName(function, 0) {
 					f.replace(argument, `"of Raft"`)
 				}
 			}
@@ -356,18 +362,18 @@ func (f *sourceFile) omitMessageTexts(function *ast.FuncDecl) {
 // it.
 func (f *sourceFile) hookSend(function *ast.FuncDecl) {
 	f.omitMessageTexts(function)
-	of := f.signature(function).types[0]
+	typ := f.signature(function).types[0]
 	f.wrapMethod(function, fmt.Sprintf(`send := func() error { return CALL }
 	if p0.Message == nil {
-		return send() // it tells a peer that it was removed
+		return send() // a tombstone message for a removed peer
 	}
 	if raftkit.HasDelays() {
 		p0 = raftkitCopy(p0)
 	}
 	m := p0.Message
-	raftkit.PeerKnown(p0.GetRegionId(), p0.GetToPeer().GetStoreId(), m.To)
+	raftkit.RegisterPeer(p0.GetRegionId(), p0.GetToPeer().GetStoreId(), m.To)
 	termOf := func(nth int) uint64 { return m.Entries[nth].Term }
-	return raftkit.Deliver(%s, termOf, send)`, messageIn("m")))
+	return raftkit.Deliver(%s, termOf, send)`, messageLiteral("m")))
 	f.footer += fmt.Sprintf(`
 func raftkitCopy(message %s) %s {
 	copied := new(%s)
@@ -376,5 +382,5 @@ func raftkitCopy(message %s) %s {
 	}
 	return copied
 }
-`, of, of, strings.TrimPrefix(of, "*"))
+`, typ, typ, strings.TrimPrefix(typ, "*"))
 }

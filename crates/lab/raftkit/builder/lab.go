@@ -12,7 +12,7 @@ import (
 
 // A lab is the student's directory and everything that the go command needs to build it.
 type lab struct {
-	folder string // the directory with the tests
+	dir    string // the directory with the tests
 	raft   string // the directory with the student's Raft; see findRaft
 	tinykv string // the module root, if this is TinyKV
 	temp   string // holds the kit's packages and the instrumented copies
@@ -23,13 +23,13 @@ type lab struct {
 	arguments []string // extra arguments for "go test"
 	modfile   string   // the copy of go.mod, or "" in GOPATH mode
 	// isRelative is true if the lab uses relative imports such as "../labrpc".
-	isRelative bool
-	packages   []goPackage
-	added      []string // tests that the kit adds
-	hasHand    bool     // whether interactive mode is available; see addHandTest
-	// How third-party modules are built; see adapt.
-	isWithoutSystem bool
-	isNewest        map[string]bool
+	isRelative    bool
+	packages      []goPackage
+	added         []string // tests that the kit adds
+	isInteractive bool     // whether interactive mode is available; see addInteractiveTest
+	// How third-party modules are built; see tryWorkaround.
+	usesPortableTags bool
+	isUpgraded       map[string]bool
 }
 
 // A goPackage is a package as reported by "go list".
@@ -42,12 +42,12 @@ type goPackage struct {
 }
 
 // openLab determines whether the lab builds as a module or, as before 2021, in GOPATH mode.
-func openLab(folder, temp string, tools toolchain) (*lab, error) {
-	l := &lab{folder: folder, tinykv: findTinyKV(folder), temp: temp, toolchain: tools,
-		isNewest: map[string]bool{}}
-	l.isRelative = importsRelative(folder)
+func openLab(dir, temp string, tools toolchain) (*lab, error) {
+	l := &lab{dir: dir, tinykv: findTinyKV(dir), temp: temp, toolchain: tools,
+		isUpgraded: map[string]bool{}}
+	l.isRelative = hasRelativeImports(dir)
 	// Some labs have a go.mod but were built without it.
-	module, root := moduleOf(folder), l.toolchain
+	module, root := findModuleRoot(dir), l.toolchain
 	if module != "" && !l.isRelative {
 		// TinyKV may lack packages that the kit replaces anyway.
 		if err := l.open(module); err != nil || l.isComplete() || l.tinykv != "" {
@@ -75,33 +75,33 @@ func (l *lab) open(module string) error {
 	// A higher GOGC speeds up the compiler and the linker.
 	l.environment = append(append(os.Environ(), l.mode...), "GOGC=400",
 		"GOOS=wasip1", "GOARCH=wasm", "GOWORK=off", "GOFLAGS="+usableFlags(l.flags))
-	l.environment = append(l.environment, l.leaveModules(l.temp)...)
-	return l.list()
+	l.environment = append(l.environment, l.linkOutOfModuleCache(l.temp)...)
+	return l.listPackages()
 }
 
 // isComplete reports whether Go finds all packages that the tests need.
 func (l *lab) isComplete() bool {
-	for _, one := range l.packages {
-		if one.Incomplete {
+	for _, pkg := range l.packages {
+		if pkg.Incomplete {
 			return false
 		}
 	}
 	return true
 }
 
-// kitFolder returns the directory to which the kit's packages are written.
-func (l *lab) kitFolder() string { return filepath.Join(l.temp, "src", "raftkit") }
+// kitDir returns the directory to which the kit's packages are written.
+func (l *lab) kitDir() string { return filepath.Join(l.temp, "src", "raftkit") }
 
-// moduleOf returns the nearest enclosing directory with a go.mod, or "".
-func moduleOf(folder string) string {
+// findModuleRoot returns the nearest enclosing directory with a go.mod, or "".
+func findModuleRoot(dir string) string {
 	for {
-		if _, err := os.Stat(filepath.Join(folder, "go.mod")); err == nil {
-			return folder
+		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
+			return dir
 		}
-		if folder == filepath.Dir(folder) {
+		if dir == filepath.Dir(dir) {
 			return ""
 		}
-		folder = filepath.Dir(folder)
+		dir = filepath.Dir(dir)
 	}
 }
 
@@ -110,10 +110,10 @@ const kitModule = "module raftkit\n\ngo 1.18\n"
 
 // useModule writes a copy of go.mod that also requires the kit's module.
 func (l *lab) useModule(module string) error {
-	if err := os.MkdirAll(l.kitFolder(), 0777); err != nil {
+	if err := os.MkdirAll(l.kitDir(), 0777); err != nil {
 		return err
 	}
-	err := os.WriteFile(filepath.Join(l.kitFolder(), "go.mod"), []byte(kitModule), 0666)
+	err := os.WriteFile(filepath.Join(l.kitDir(), "go.mod"), []byte(kitModule), 0666)
 	if err != nil {
 		return err
 	}
@@ -128,7 +128,7 @@ func (l *lab) useModule(module string) error {
 		return err
 	}
 	copied := filepath.Join(l.temp, "go.mod")
-	added := "\nrequire raftkit v0.0.0\n\n" + replacement("raftkit", l.kitFolder()) + "\n"
+	added := "\nrequire raftkit v0.0.0\n\n" + replaceDirective("raftkit", l.kitDir()) + "\n"
 	if err := os.WriteFile(copied, append(text, added...), 0666); err != nil {
 		return err
 	}
@@ -140,7 +140,7 @@ func (l *lab) useModule(module string) error {
 	}
 	l.mode = []string{"GO111MODULE=on"}
 	l.modfile, l.arguments = copied, []string{"-modfile=" + copied}
-	if _, missing := os.Stat(filepath.Join(module, "vendor")); missing == nil {
+	if _, statErr := os.Stat(filepath.Join(module, "vendor")); statErr == nil {
 		// The vendor directory does not contain the kit.
 		l.arguments = append(l.arguments, "-mod=mod")
 	}
@@ -148,26 +148,26 @@ func (l *lab) useModule(module string) error {
 }
 
 func (l *lab) useGOPATH() error {
-	folders := []string{l.temp}
+	dirs := []string{l.temp}
 	// Go allows relative imports only outside GOPATH.
 	if !l.isRelative {
-		if parent := filepath.Dir(l.folder); filepath.Base(parent) == "src" {
-			folders = append(folders, filepath.Dir(parent))
+		if parent := filepath.Dir(l.dir); filepath.Base(parent) == "src" {
+			dirs = append(dirs, filepath.Dir(parent))
 		}
-		folders = append(folders, filepath.SplitList(l.path)...)
+		dirs = append(dirs, filepath.SplitList(l.path)...)
 	}
-	path, err := joinGOPATH(filepath.ListSeparator, folders...)
+	path, err := joinGOPATH(filepath.ListSeparator, dirs...)
 	l.mode = []string{"GO111MODULE=off", "GOPATH=" + path}
 	return err
 }
 
-func importsRelative(folder string) bool {
-	entries, _ := os.ReadDir(folder)
+func hasRelativeImports(dir string) bool {
+	entries, _ := os.ReadDir(dir)
 	for _, entry := range entries {
 		if !strings.HasSuffix(entry.Name(), ".go") {
 			continue
 		}
-		path := filepath.Join(folder, entry.Name())
+		path := filepath.Join(dir, entry.Name())
 		file, _ := parser.ParseFile(token.NewFileSet(), path, nil, parser.ImportsOnly)
 		if file == nil {
 			continue
@@ -181,27 +181,27 @@ func importsRelative(folder string) bool {
 	return false
 }
 
-// list loads the lab's packages, excluding the standard library.
-func (l *lab) list() error {
+// listPackages loads the lab's packages, excluding the standard library.
+func (l *lab) listPackages() error {
 	l.packages = nil
 	arguments := append([]string{"list", "-e", "-deps", "-test", "-json=Dir,ImportPath,ForTest," +
 		"Standard,Incomplete,GoFiles,TestGoFiles,XTestGoFiles,Imports,Module"}, l.arguments...)
 	command := exec.Command(l.command, append(arguments, ".")...)
-	command.Dir, command.Env = l.folder, l.environment
-	var problem strings.Builder
-	command.Stderr = &problem
+	command.Dir, command.Env = l.dir, l.environment
+	var stderr strings.Builder
+	command.Stderr = &stderr
 	output, err := command.Output()
 	if err != nil {
-		return l.explain(problem.String())
+		return l.explainFailure(stderr.String())
 	}
 	for decoder := json.NewDecoder(strings.NewReader(string(output))); decoder.More(); {
-		var one goPackage
-		if err := decoder.Decode(&one); err != nil {
+		var pkg goPackage
+		if err := decoder.Decode(&pkg); err != nil {
 			return err
 		}
-		isMade := one.ForTest != "" || strings.HasSuffix(one.ImportPath, ".test")
-		if !one.Standard && !isMade && one.Dir != "" {
-			l.packages = append(l.packages, one)
+		isGenerated := pkg.ForTest != "" || strings.HasSuffix(pkg.ImportPath, ".test")
+		if !pkg.Standard && !isGenerated && pkg.Dir != "" {
+			l.packages = append(l.packages, pkg)
 		}
 	}
 	l.raft = l.findRaft()

@@ -14,64 +14,64 @@ import (
 // solutions lists the solution directories in the project's test lab.
 var solutions = []string{"mutex", "modules", "condition"}
 
-// ourLab is the directory of the project's test lab.
-var ourLab = filepath.Join("..", "..", "..", "..", "tests", "lab")
+// testLabDir is the directory of the project's test lab.
+var testLabDir = filepath.Join("..", "..", "..", "..", "tests", "lab")
 
-// filesOfCourse lists the files that all solutions share. They are checked in only under mutex.
-var filesOfCourse = []string{"config.go", "persister.go", "test_test.go"}
+// courseFiles lists the files that all solutions share. They are checked in only under mutex.
+var courseFiles = []string{"config.go", "persister.go", "test_test.go"}
 
-// labFolder returns the directory of a solution, copying it if the shared files must be added.
-func labFolder(t *testing.T, name string) string {
+// solutionDir returns the directory of a solution, copying it if the shared files must be added.
+func solutionDir(t *testing.T, name string) string {
 	t.Helper()
-	folder, err := filepath.Abs(filepath.Join(ourLab, name))
+	dir, err := filepath.Abs(filepath.Join(testLabDir, name))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if name == "mutex" {
-		return folder
+		return dir
 	}
-	into := filepath.Join(built.folder, "lab")
-	copied := filepath.Join(into, name)
+	dest := filepath.Join(buildCache.dir, "lab")
+	copied := filepath.Join(dest, name)
 	if _, err := os.Stat(copied); err != nil {
-		copyLab(t, name, into, unchanged)
-		copyFile(t, filepath.Join(ourLab, "go.mod"), filepath.Join(into, "go.mod"), unchanged)
+		copyLab(t, name, dest, unchanged)
+		copyFile(t, filepath.Join(testLabDir, "go.mod"), filepath.Join(dest, "go.mod"), unchanged)
 	}
 	return copied
 }
 
-// built caches the raft.wasm of each directory across tests.
-var built = struct {
+// buildCache caches the raft.wasm of each directory across tests.
+var buildCache = struct {
 	sync.Mutex
-	folder string
-	files  map[string]string
+	dir   string
+	files map[string]string
 }{files: map[string]string{}}
 
 func TestMain(m *testing.M) {
-	folder, err := os.MkdirTemp("", "raftkit-test")
+	dir, err := os.MkdirTemp("", "raftkit-test")
 	if err != nil {
 		panic(err)
 	}
-	built.folder = folder
+	buildCache.dir = dir
 	code := m.Run()
-	os.RemoveAll(folder)
+	os.RemoveAll(dir)
 	os.Exit(code)
 }
 
-func buildOnce(t *testing.T, folder string) string {
+func buildOnce(t *testing.T, dir string) string {
 	t.Helper()
 	if _, err := exec.LookPath("node"); err != nil {
-		t.Skip("Node is needed to run WebAssembly")
+		t.Skip("requires Node to run WebAssembly")
 	}
-	built.Lock()
-	defer built.Unlock()
-	if file := built.files[folder]; file != "" {
+	buildCache.Lock()
+	defer buildCache.Unlock()
+	if file := buildCache.files[dir]; file != "" {
 		return file
 	}
-	file := filepath.Join(built.folder, strconv.Itoa(len(built.files))+".wasm")
-	if err := build(folder, file); err != nil {
+	file := filepath.Join(buildCache.dir, strconv.Itoa(len(buildCache.files))+".wasm")
+	if err := build(dir, file); err != nil {
 		t.Fatal(err)
 	}
-	built.files[folder] = file
+	buildCache.files[dir] = file
 	return file
 }
 
@@ -87,11 +87,11 @@ func run(t *testing.T, file, pattern string, seed int, settings ...string) trace
 	t.Helper()
 	arguments := []string{"testdata/host.mjs", file, pattern, strconv.Itoa(seed)}
 	command := exec.Command("node", append(arguments, settings...)...)
-	var problem strings.Builder
-	command.Stderr = &problem
+	var stderr strings.Builder
+	command.Stderr = &stderr
 	output, err := command.Output()
-	if problem.Len() > 0 {
-		t.Fatal(problem.String())
+	if stderr.Len() > 0 {
+		t.Fatal(stderr.String())
 	}
 	result := trace{passed: err == nil}
 	for _, text := range strings.Split(string(output), "\n") {
@@ -107,8 +107,8 @@ func run(t *testing.T, file, pattern string, seed int, settings ...string) trace
 	return result
 }
 
-// with returns the lines that have the named field.
-func (tr trace) with(name string) []map[string]interface{} {
+// linesWith returns the lines that have the named field.
+func (tr trace) linesWith(name string) []map[string]interface{} {
 	var all []map[string]interface{}
 	for _, line := range tr.lines {
 		if _, ok := line[name]; ok {
@@ -118,33 +118,34 @@ func (tr trace) with(name string) []map[string]interface{} {
 	return all
 }
 
-func number(t *testing.T, line map[string]interface{}, name string) int {
+func intField(t *testing.T, line map[string]interface{}, name string) int {
 	t.Helper()
 	n, ok := line[name].(float64)
 	if !ok {
-		t.Fatalf("%s is no number in %v", name, line)
+		t.Fatalf("%s is not a number in %v", name, line)
 	}
 	return int(n)
 }
 
 // copyLab copies a solution and labrpc, passing the contents of each file through change.
-func copyLab(t *testing.T, name string, into string, change func(path, text string) string) {
+func copyLab(t *testing.T, name string, dest string, change func(path, text string) string) {
 	t.Helper()
-	for _, folder := range []string{name, "labrpc"} {
-		entries, err := os.ReadDir(filepath.Join(ourLab, folder))
+	for _, dir := range []string{name, "labrpc"} {
+		entries, err := os.ReadDir(filepath.Join(testLabDir, dir))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := os.MkdirAll(filepath.Join(into, folder), 0777); err != nil {
+		if err := os.MkdirAll(filepath.Join(dest, dir), 0777); err != nil {
 			t.Fatal(err)
 		}
 		for _, entry := range entries {
-			copyFile(t, filepath.Join(ourLab, folder, entry.Name()),
-				filepath.Join(into, folder, entry.Name()), change)
+			copyFile(t, filepath.Join(testLabDir, dir, entry.Name()),
+				filepath.Join(dest, dir, entry.Name()), change)
 		}
 	}
-	for _, file := range filesOfCourse {
-		copyFile(t, filepath.Join(ourLab, "mutex", file), filepath.Join(into, name, file), change)
+	for _, file := range courseFiles {
+		copyFile(t, filepath.Join(testLabDir, "mutex", file), filepath.Join(dest, name, file),
+			change)
 	}
 }
 

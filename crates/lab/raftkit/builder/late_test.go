@@ -6,8 +6,9 @@ import (
 	"testing"
 )
 
-// ownGoroutine delivers a snapshot from a goroutine other than the applier, as many students do.
-const ownGoroutine = `rf.persist(args.Data)
+// asyncSnapshotSource delivers a snapshot from a goroutine other than the applier, as many students
+// do.
+const asyncSnapshotSource = `rf.persist(args.Data)
 	rf.lastApplied = index
 	go func() {
 		rf.applyCh <- ApplyMsg{SnapshotValid: true, Snapshot: args.Data, SnapshotIndex: index}
@@ -15,21 +16,22 @@ const ownGoroutine = `rf.persist(args.Data)
 
 func TestEntriesOvertakeOnlyAsyncSnapshots(t *testing.T) {
 	const test, late = "TestSnapshotInstall3D", "RAFTKIT_LATE=2000000"
-	into := t.TempDir()
-	copyLab(t, "mutex", into, func(_, text string) string {
-		return strings.Replace(text, "rf.persist(args.Data)", ownGoroutine, 1)
+	dest := t.TempDir()
+	copyLab(t, "mutex", dest, func(_, text string) string {
+		return strings.Replace(text, "rf.persist(args.Data)", asyncSnapshotSource, 1)
 	})
-	module := filepath.Join(into, "go.mod")
-	copyFile(t, filepath.Join(ourLab, "go.mod"), module, func(_, text string) string { return text })
+	module := filepath.Join(dest, "go.mod")
+	copyFile(t, filepath.Join(testLabDir, "go.mod"), module,
+		func(_, text string) string { return text })
 	// Only half of the snapshots are delayed, and any change to the kit changes a seed's run, so
 	// try several seeds.
-	wrong := buildOnce(t, filepath.Join(into, "mutex"))
+	wrong := buildOnce(t, filepath.Join(dest, "mutex"))
 	for seed := 1; !strings.Contains(run(t, wrong, test, seed, late).output, " applies "); seed++ {
 		if seed == 6 {
-			t.Fatal("no entry overtakes the snapshot")
+			t.Fatal("no entry overtook the snapshot with any seed")
 		}
 	}
-	if right := run(t, buildOnce(t, labFolder(t, "mutex")), test, 1, late); !right.passed {
+	if right := run(t, buildOnce(t, solutionDir(t, "mutex")), test, 1, late); !right.passed {
 		t.Error(right.output)
 	}
 }

@@ -13,45 +13,46 @@ import (
 type lockFunctions map[string]bool
 
 var (
-	// locks matches names that can only mean locking or unlocking.
-	locks           = regexp.MustCompile("(?i)^(r?w?_?un)?r?w?_?lock$")
-	locksForWriting = regexp.MustCompile("(?i)^w?_?lock$")
-	// mayLock matches names such as doLock, whose body must be inspected.
-	mayLock = regexp.MustCompile("(?i)lock|acquire|release")
+	// lockFuncName matches names that can only mean locking or unlocking.
+	lockFuncName      = regexp.MustCompile("(?i)^(r?w?_?un)?r?w?_?lock$")
+	writeLockFuncName = regexp.MustCompile("(?i)^w?_?lock$")
+	// possibleLockFuncName matches names such as doLock, whose body must be inspected.
+	possibleLockFuncName = regexp.MustCompile("(?i)lock|acquire|release")
 )
 
-// helperStatementsMax is the maximum number of statements in a lock helper. Some helpers also log
+// maxHelperStatements is the maximum number of statements in a lock helper. Some helpers also log
 // or record the lock's owner.
-const helperStatementsMax = 8
+const maxHelperStatements = 8
 
 func findLockFunctions(all map[string]*ast.FuncDecl) lockFunctions {
 	found := lockFunctions{"Lock": true, "Unlock": false, "RLock": false, "RUnlock": false}
 	for name, function := range all {
-		if locks.MatchString(name) {
-			found[name] = locksForWriting.MatchString(name)
-		} else if method := onlyLockIn(function.Body); method != "" && mayLock.MatchString(name) {
-			found[name] = locksForWriting.MatchString(method)
+		if lockFuncName.MatchString(name) {
+			found[name] = writeLockFuncName.MatchString(name)
+		} else if method := soleLockCall(function.Body); method != "" &&
+			possibleLockFuncName.MatchString(name) {
+			found[name] = writeLockFuncName.MatchString(method)
 		}
 	}
 	return found
 }
 
-// onlyLockIn returns the lock or unlock method that a short function calls unconditionally. It
+// soleLockCall returns the lock or unlock method that a short function calls unconditionally. It
 // returns "" unless there is exactly one such call.
-func onlyLockIn(body *ast.BlockStmt) (method string) {
+func soleLockCall(body *ast.BlockStmt) (method string) {
 	count := 0
 	ast.Inspect(body, func(node ast.Node) bool {
-		if call, ok := node.(*ast.CallExpr); ok && locks.MatchString(methodOf(call)) {
+		if call, ok := node.(*ast.CallExpr); ok && lockFuncName.MatchString(methodName(call)) {
 			count++
 		}
 		return true
 	})
 	for _, statement := range body.List {
-		if name := calledMethod(statement); locks.MatchString(name) {
+		if name := calledMethod(statement); lockFuncName.MatchString(name) {
 			method = name
 		}
 	}
-	if count != 1 || len(body.List) > helperStatementsMax {
+	if count != 1 || len(body.List) > maxHelperStatements {
 		return ""
 	}
 	return method
@@ -60,11 +61,11 @@ func onlyLockIn(body *ast.BlockStmt) (method string) {
 // has reports whether name is a lock function. Helpers in other packages are recognized by name.
 func (l lockFunctions) has(name string) bool {
 	_, isKnown := l[name]
-	return isKnown || locks.MatchString(name)
+	return isKnown || lockFuncName.MatchString(name)
 }
 
-// table generates a source file for package raftkit that lists the lock functions.
-func (l lockFunctions) table() string {
+// generateSource generates a source file for package raftkit that lists the lock functions.
+func (l lockFunctions) generateSource() string {
 	var names []string
 	for name := range l {
 		names = append(names, name)
@@ -84,7 +85,7 @@ func (h *hooks) hookLocks(f *sourceFile) {
 		ast.Inspect(function.Body, func(node ast.Node) bool {
 			for _, statement := range statementsOf(node) {
 				if h.lockFunctions[calledMethod(statement)] {
-					line := fmt.Sprintf("%s:%d", h.shownName(f.path), f.line(statement.Pos()))
+					line := fmt.Sprintf("%s:%d", h.displayName(f.path), f.line(statement.Pos()))
 					call := fmt.Sprintf("; raftkit.LockedAt(%q, %q)", line, function.Name.Name)
 					f.insert(statement.End(), call)
 				}
@@ -98,13 +99,13 @@ func (h *hooks) hookLocks(f *sourceFile) {
 func calledMethod(statement ast.Stmt) string {
 	if expression, ok := statement.(*ast.ExprStmt); ok {
 		if call, ok := expression.X.(*ast.CallExpr); ok {
-			return methodOf(call)
+			return methodName(call)
 		}
 	}
 	return ""
 }
 
-func methodOf(call *ast.CallExpr) string {
+func methodName(call *ast.CallExpr) string {
 	if method, ok := call.Fun.(*ast.SelectorExpr); ok {
 		return method.Sel.Name
 	}

@@ -20,15 +20,16 @@ import (
 func main() {
 	output := flag.String("o", raftOutput, "the `file` to write")
 	flag.Usage = func() {
-		fmt.Fprintln(flag.CommandLine.Output(), "usage: "+example+" [-o raft.wasm] FOLDER")
+		fmt.Fprintln(flag.CommandLine.Output(),
+			"usage: "+exampleCommand+" [-o raft.wasm] DIRECTORY")
 		flag.PrintDefaults()
 	}
 	flag.Parse()
-	folder := "."
+	dir := "."
 	if flag.NArg() > 0 {
-		folder = flag.Arg(0)
+		dir = flag.Arg(0)
 	}
-	if err := build(folder, *output); err != nil {
+	if err := build(dir, *output); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}

@@ -10,16 +10,16 @@ type span struct{ from, to token.Pos }
 
 func (s span) contains(at token.Pos) bool { return s.from <= at && at < s.to }
 
-// onlyInMake identifies the code that runs only before Make returns, including functions that only
-// Make calls.
-type onlyInMake struct {
+// makeOnlyCode identifies the code that runs only before Make returns, including functions that
+// only Make calls.
+type makeOnlyCode struct {
 	functions []span
-	later     []span             // go statements and function literals
+	deferred  []span             // go statements and function literals
 	isCall    map[token.Pos]bool // the uses of a function that are calls; others may call it later
 }
 
-func findOnlyInMake(syntax []*ast.File) *onlyInMake {
-	only := &onlyInMake{isCall: map[token.Pos]bool{}}
+func findMakeOnlyCode(syntax []*ast.File) *makeOnlyCode {
+	only := &makeOnlyCode{isCall: map[token.Pos]bool{}}
 	uses := map[string][]token.Pos{}
 	var all []*ast.FuncDecl
 	for _, file := range syntax {
@@ -27,7 +27,7 @@ func findOnlyInMake(syntax []*ast.File) *onlyInMake {
 		ast.Inspect(file, func(node ast.Node) bool {
 			switch node := node.(type) {
 			case *ast.GoStmt, *ast.FuncLit:
-				only.later = append(only.later, span{node.Pos(), node.End()})
+				only.deferred = append(only.deferred, span{node.Pos(), node.End()})
 			case *ast.CallExpr:
 				only.isCall[node.Fun.Pos()] = true
 				if method, ok := node.Fun.(*ast.SelectorExpr); ok {
@@ -44,7 +44,8 @@ func findOnlyInMake(syntax []*ast.File) *onlyInMake {
 		hasMore = false
 		for _, function := range all {
 			isMake := function.Recv == nil && function.Name.Name == "Make"
-			if !isAdded[function] && (isMake || only.calls(function, uses[function.Name.Name])) {
+			if !isAdded[function] && (isMake ||
+				only.isOnlyCaller(function, uses[function.Name.Name])) {
 				only.functions = append(only.functions, span{function.Pos(), function.End()})
 				isAdded[function], hasMore = true, true
 			}
@@ -53,8 +54,9 @@ func findOnlyInMake(syntax []*ast.File) *onlyInMake {
 	return only
 }
 
-// calls reports whether function is used, and every use is a call from code that runs only in Make.
-func (o *onlyInMake) calls(function *ast.FuncDecl, uses []token.Pos) bool {
+// isOnlyCaller reports whether function is used, and every use is a call from code that runs only
+// in Make.
+func (o *makeOnlyCode) isOnlyCaller(function *ast.FuncDecl, uses []token.Pos) bool {
 	count := 0
 	for _, at := range uses {
 		if at == function.Name.Pos() {
@@ -67,8 +69,8 @@ func (o *onlyInMake) calls(function *ast.FuncDecl, uses []token.Pos) bool {
 	return count > 0
 }
 
-func (o *onlyInMake) contains(at token.Pos) bool {
-	for _, later := range o.later {
+func (o *makeOnlyCode) contains(at token.Pos) bool {
+	for _, later := range o.deferred {
 		if later.contains(at) {
 			return false
 		}

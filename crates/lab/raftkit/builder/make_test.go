@@ -53,13 +53,13 @@ func (rf *Raft) Call()   { rf.f = 1 }
 	if len(all) != 6 {
 		t.Fatalf("%d assignments", len(all))
 	}
-	for _, one := range all {
-		number, err := strconv.Atoi(strings.TrimPrefix(one.line, "raft.go:"))
+	for _, item := range all {
+		number, err := strconv.Atoi(strings.TrimPrefix(item.line, "raft.go:"))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if line := lines[number-1]; one.isFirst != strings.HasSuffix(line, "// first") {
-			t.Errorf("%s: %t", line, one.isFirst)
+		if line := lines[number-1]; item.onlyInMake != strings.HasSuffix(line, "// first") {
+			t.Errorf("%s: %t", line, item.onlyInMake)
 		}
 	}
 }
@@ -94,7 +94,7 @@ func (rf *Raft) Term() int             { rf.log("!"); return 1 }
 		functions[function.Name.Name] = function
 	}
 	for name, want := range map[string]bool{"GetState": true, "Term": false} {
-		if waits(functions[name], functions, map[*ast.FuncDecl]bool{}) != want {
+		if mayBlock(functions[name], functions, map[*ast.FuncDecl]bool{}) != want {
 			t.Errorf("%s", name)
 		}
 	}
@@ -115,7 +115,7 @@ func (rf *Raft) lock(name int) int     { return name }
 func (rf *Raft) unlock(ticket int)     {}
 `)
 		file.copyGetState(file.functions()[0], nil)
-		edited := parseText(t, file.edited())
+		edited := parseText(t, file.editedText())
 		_, err := new(types.Config).Check("raft", edited.set, []*ast.File{edited.syntax}, nil)
 		if err != nil {
 			t.Errorf("%s: %v", locking, err)
@@ -162,7 +162,7 @@ func (rf *Raft) run()      { <-rf.timer.C; print(time.Since(rf.heard)) }
 func (rf *Raft) vote()     { rf.heard = time.Now(); rf.saved = time.Now(); rf.timer.Reset(1) }
 `)
 	hookAssignments([]*sourceFile{file}, "Raft")
-	text := file.edited()
+	text := file.editedText()
 	timers := map[string]bool{"heard": true, "timer": true, "locked": false, "saved": false}
 	for field, isTimer := range timers {
 		if strings.Contains(text, `raftkit.TimerRestarted(rf, "Raft.`+field) != isTimer {

@@ -9,8 +9,8 @@ import (
 // system. Two workarounds fix most of them: build tags that exclude such code, and upgrading to the
 // latest version.
 
-// withoutSystem lists the conventional build tags that exclude OS-specific code.
-const withoutSystem = "appengine,purego"
+// portableTags lists the conventional build tags that exclude OS-specific code.
+const portableTags = "appengine,purego"
 
 // A goModule is a package's module as reported by "go list".
 type goModule struct {
@@ -18,48 +18,48 @@ type goModule struct {
 	Main bool
 }
 
-// foreign returns the third-party module that failed to compile, or "". In GOPATH mode, it returns
-// the package instead.
-func (l *lab) foreign(problem string) string {
-	for _, one := range l.packages {
-		isNamed := strings.Contains(problem, "# "+one.ImportPath+"\n") ||
-			strings.Contains(problem, "exclude all Go files in "+one.Dir)
-		first := strings.Split(one.ImportPath, "/")[0]
+// failedDependency returns the third-party module that failed to compile, or "". In GOPATH mode, it
+// returns the package instead.
+func (l *lab) failedDependency(stderr string) string {
+	for _, pkg := range l.packages {
+		isNamed := strings.Contains(stderr, "# "+pkg.ImportPath+"\n") ||
+			strings.Contains(stderr, "exclude all Go files in "+pkg.Dir)
+		first := strings.Split(pkg.ImportPath, "/")[0]
 		switch {
-		case !isNamed || one.Module != nil && one.Module.Main || !strings.Contains(first, "."):
-		case one.Module != nil:
-			return one.Module.Path
+		case !isNamed || pkg.Module != nil && pkg.Module.Main || !strings.Contains(first, "."):
+		case pkg.Module != nil:
+			return pkg.Module.Path
 		default:
-			return one.ImportPath
+			return pkg.ImportPath
 		}
 	}
 	return ""
 }
 
-// adapt applies the next workaround for a third-party module, and reports whether the build should
-// be retried.
-func (l *lab) adapt(module string) bool {
+// tryWorkaround applies the next workaround for a third-party module, and reports whether the build
+// should be retried.
+func (l *lab) tryWorkaround(module string) bool {
 	switch {
 	case module == "":
 		return false
-	case !l.isWithoutSystem:
-		l.isWithoutSystem = true
-		l.arguments = append(l.arguments, "-tags="+withoutSystem+tagsIn(l.flags))
-	case l.modfile != "" && !l.isNewest[module]:
-		l.isNewest[module] = true
+	case !l.usesPortableTags:
+		l.usesPortableTags = true
+		l.arguments = append(l.arguments, "-tags="+portableTags+buildTags(l.flags))
+	case l.modfile != "" && !l.isUpgraded[module]:
+		l.isUpgraded[module] = true
 		command := exec.Command(l.command, "get", "-modfile="+l.modfile, module+"@latest")
-		command.Dir, command.Env = l.folder, append(l.environment, "GOTOOLCHAIN=local")
+		command.Dir, command.Env = l.dir, append(l.environment, "GOTOOLCHAIN=local")
 		if command.Run() != nil {
 			return false
 		}
 	default:
 		return false
 	}
-	return l.list() == nil
+	return l.listPackages() == nil
 }
 
-// tagsIn returns the student's own build tags, each preceded by a comma.
-func tagsIn(flags string) (tags string) {
+// buildTags returns the student's own build tags, each preceded by a comma.
+func buildTags(flags string) (tags string) {
 	for _, flag := range strings.Fields(flags) {
 		if name := strings.TrimLeft(flag, "-"); strings.HasPrefix(name, "tags=") {
 			tags += "," + strings.TrimPrefix(name, "tags=")

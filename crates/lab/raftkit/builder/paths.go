@@ -15,42 +15,42 @@ import (
 // a colon too, but only the last one is significant.
 func lineDirective(path string, line int) string { return fmt.Sprintf("//line %s:%d", path, line) }
 
-// replacement returns a replace directive for go.mod. The path is quoted to allow spaces, so
+// replaceDirective returns a replace directive for go.mod. The path is quoted to allow spaces, so
 // backslashes are escaped.
-func replacement(module, folder string) string {
-	return fmt.Sprintf("replace %s => %s", module, strconv.Quote(folder))
+func replaceDirective(module, dir string) string {
+	return fmt.Sprintf("replace %s => %s", module, strconv.Quote(dir))
 }
 
 // joinGOPATH joins directories into a GOPATH. A directory that contains the separator is quoted on
 // Windows, and is an error elsewhere.
-func joinGOPATH(separator rune, folders ...string) (string, error) {
+func joinGOPATH(separator rune, dirs ...string) (string, error) {
 	var all []string
-	for _, folder := range folders {
-		if strings.ContainsRune(folder, separator) {
+	for _, dir := range dirs {
+		if strings.ContainsRune(dir, separator) {
 			if separator != ';' {
-				return "", fmt.Errorf("Go cannot build in %s: rename the folder so that it has "+
-					"no %q", folder, separator)
+				return "", fmt.Errorf("Go cannot build in %s: rename the directory so that it contains "+
+					"no %q", dir, separator)
 			}
-			folder = `"` + folder + `"`
+			dir = `"` + dir + `"`
 		}
-		all = append(all, folder)
+		all = append(all, dir)
 	}
 	return strings.Join(all, string(separator)), nil
 }
 
-// shown formats a directory as the student would type it: relative to the working directory if it
-// is inside it.
-func shown(folder string) string {
+// displayPath formats a directory as the student would type it: relative to the working directory
+// if it is inside it.
+func displayPath(dir string) string {
 	here, err := os.Getwd()
 	if err != nil {
-		return folder
+		return dir
 	}
 	if resolved, err := filepath.EvalSymlinks(here); err == nil {
 		here = resolved
 	}
-	relative, err := filepath.Rel(here, folder)
+	relative, err := filepath.Rel(here, dir)
 	if err != nil || strings.HasPrefix(relative, "..") {
-		return folder
+		return dir
 	}
 	if relative == "." {
 		return relative
@@ -58,5 +58,5 @@ func shown(folder string) string {
 	return "." + string(filepath.Separator) + relative
 }
 
-// plainLines converts CRLF line endings to LF.
-func plainLines(text string) string { return strings.Replace(text, "\r\n", "\n", -1) }
+// normalizeNewlines converts CRLF line endings to LF.
+func normalizeNewlines(text string) string { return strings.Replace(text, "\r\n", "\n", -1) }

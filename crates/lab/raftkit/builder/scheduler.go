@@ -12,15 +12,15 @@ import (
 
 // The code in runtime/proc.go that marks a goroutine runnable.
 const (
-	readyBegins = "\nfunc ready(gp *g, traceskip int, next bool) {\n"
-	readyEnds   = "\twakep()\n\treleasem(mp)\n"
+	readyFuncStart = "\nfunc ready(gp *g, traceskip int, next bool) {\n"
+	readyFuncEnd   = "\twakep()\n\treleasem(mp)\n"
 )
 
 // The code in runtime/preempt.go that decides whether a goroutine may be preempted.
-const canPreempt = "\nfunc canPreemptM(mp *m) bool {\n\treturn "
+const canPreemptStart = "\nfunc canPreemptM(mp *m) bool {\n\treturn "
 
 const schedulerVariables = `
-// raftkitWake is how many of 100 times whoever wakes a goroutine lets others run at his next call.
+// raftkitWake is the probability, in percent, that a goroutine yields after waking another.
 //
 //go:linkname raftkitWake
 var raftkitWake uint32
@@ -30,17 +30,17 @@ var raftkitWake uint32
 //go:linkname raftkitKept
 var raftkitKept uint32
 
-// raftkitGoroutine gives the number of the goroutine that runs.
+// raftkitGoroutine returns the ID of the current goroutine.
 //
 //go:linkname raftkitGoroutine
 var raftkitGoroutine = func() uint64 { return getg().goid }
 
-// Each request needs new goroutines, and the messages of the lab need a deep stack. To copy a stack
-// that grows takes more time than to begin with a larger one.
+// Each request starts new goroutines, and encoding the lab's messages needs a deep stack. Starting
+// with a larger stack is faster than growing it.
 func init() { debug.adaptivestackstart, startingStackSize = 0, 8<<10 }
 `
 
-const letOthersRun = `	wakep()
+const yieldAfterWakeSource = `	wakep()
 	if self := mp.curg; raftkitWake != 0 && self != nil && randn(100) < raftkitWake {
 		self.preempt, self.stackguard0 = true, stackPreempt
 	}
@@ -49,34 +49,34 @@ const letOthersRun = `	wakep()
 
 // writeScheduler writes the patched copies of both runtime files.
 func (h *hooks) writeScheduler() error {
-	folder := filepath.Join(h.root, "src", "runtime")
-	ready, preempt := filepath.Join(folder, "proc.go"), filepath.Join(folder, "preempt.go")
+	dir := filepath.Join(h.root, "src", "runtime")
+	ready, preempt := filepath.Join(dir, "proc.go"), filepath.Join(dir, "preempt.go")
 	readyText, _ := os.ReadFile(ready)
 	preemptText, _ := os.ReadFile(preempt)
-	changed, ok := changeReady(plainLines(string(readyText)))
-	if h.missing.scheduler || !ok || !strings.Contains(string(preemptText), canPreempt) {
-		h.notes = append(h.notes, "this version of Go has another scheduler. "+
-			"Goroutines run in fewer orders, and some solutions never elect a leader.")
+	changed, ok := patchReady(normalizeNewlines(string(readyText)))
+	if h.disabledHooks.scheduler || !ok || !strings.Contains(string(preemptText), canPreemptStart) {
+		h.notes = append(h.notes, "the scheduler of this Go version cannot be patched. "+
+			"Fewer interleavings are tested, and some solutions may never elect a leader.")
 		return nil
 	}
-	if err := h.copyAs(ready, changed); err != nil {
+	if err := h.writeOverlay(ready, changed); err != nil {
 		return err
 	}
-	return h.copyAs(preempt, strings.Replace(string(preemptText), canPreempt,
-		canPreempt+"raftkitKept == 0 && ", 1))
+	return h.writeOverlay(preempt, strings.Replace(string(preemptText), canPreemptStart,
+		canPreemptStart+"raftkitKept == 0 && ", 1))
 }
 
-// changeReady patches proc.go if it contains the expected ready function.
-func changeReady(text string) (changed string, ok bool) {
-	begin := strings.Index(text, readyBegins)
+// patchReady patches proc.go if it contains the expected ready function.
+func patchReady(text string) (changed string, ok bool) {
+	begin := strings.Index(text, readyFuncStart)
 	if begin < 0 {
 		return "", false
 	}
-	end := strings.Index(text[begin:], readyEnds)
+	end := strings.Index(text[begin:], readyFuncEnd)
 	if end < 0 || strings.Contains(text[begin:begin+end], "\n}") {
 		return "", false
 	}
 	end += begin
-	return text[:begin] + schedulerVariables + text[begin:end] + letOthersRun +
-		text[end+len(readyEnds):], true
+	return text[:begin] + schedulerVariables + text[begin:end] + yieldAfterWakeSource +
+		text[end+len(readyFuncEnd):], true
 }

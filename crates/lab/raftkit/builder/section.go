@@ -17,31 +17,31 @@ const sectionName = "raftkit"
 // kitVersion must be incremented when the format of the section or the trace changes.
 const kitVersion = 1
 
-// A description is the metadata that the page reads before it runs a program.
-type description struct {
-	Kit    int               `json:"kit"`
-	Go     string            `json:"go"`
-	Folder string            `json:"folder"`
-	Course string            `json:"course,omitempty"` // "tinykv", or empty for the MIT labs
-	Tests  []string          `json:"tests"`
-	Hand   bool              `json:"hand,omitempty"` // whether interactive mode is available
-	Files  map[string]string `json:"files"`
+// A metadata is the metadata that the page reads before it runs a program.
+type metadata struct {
+	Kit         int               `json:"kit"`
+	Go          string            `json:"go"`
+	Dir         string            `json:"folder"`
+	Course      string            `json:"course,omitempty"` // "tinykv", or empty for the MIT labs
+	Tests       []string          `json:"tests"`
+	Interactive bool              `json:"hand,omitempty"` // whether interactive mode is available
+	Files       map[string]string `json:"files"`
 }
 
 // section returns the WebAssembly custom section that describes the program, and the number of
 // tests.
 func (l *lab) section() (section []byte, tests int, err error) {
-	d := description{Kit: kitVersion, Go: l.version, Folder: filepath.Base(l.folder),
-		Tests: []string{}, Hand: l.hasHand, Files: map[string]string{}}
+	d := metadata{Kit: kitVersion, Go: l.version, Dir: filepath.Base(l.dir),
+		Tests: []string{}, Interactive: l.isInteractive, Files: map[string]string{}}
 	if l.tinykv != "" {
-		d.Folder, d.Course = filepath.Base(l.tinykv), "tinykv"
+		d.Dir, d.Course = filepath.Base(l.tinykv), "tinykv"
 	}
-	for _, one := range l.packages {
-		if one.Dir != l.folder {
+	for _, pkg := range l.packages {
+		if pkg.Dir != l.dir {
 			continue
 		}
-		for _, name := range append(append([]string{}, one.TestGoFiles...), one.XTestGoFiles...) {
-			file, err := parseFile(token.NewFileSet(), filepath.Join(l.folder, name))
+		for _, name := range append(append([]string{}, pkg.TestGoFiles...), pkg.XTestGoFiles...) {
+			file, err := parseFile(token.NewFileSet(), filepath.Join(l.dir, name))
 			if err != nil {
 				return nil, 0, err
 			}
@@ -58,7 +58,7 @@ func (l *lab) section() (section []byte, tests int, err error) {
 		if err != nil {
 			return nil, 0, err
 		}
-		d.Files[l.shownName(path)] = plainLines(string(text))
+		d.Files[l.displayName(path)] = normalizeNewlines(string(text))
 	}
 	text, err := json.Marshal(d)
 	return customSection(sectionName, text), len(d.Tests), err
@@ -71,27 +71,27 @@ func (f *sourceFile) tests() []string {
 		name := function.Name.Name
 		first, _ := utf8.DecodeRuneInString(strings.TrimPrefix(name, "Test"))
 		if function.Recv == nil && strings.HasPrefix(name, "Test") && !unicode.IsLower(first) &&
-			f.hasOneT(function) {
+			f.hasTestSignature(function) {
 			all = append(all, name)
 		}
 	}
 	return all
 }
 
-func (f *sourceFile) hasOneT(function *ast.FuncDecl) bool {
+func (f *sourceFile) hasTestSignature(function *ast.FuncDecl) bool {
 	all := function.Type.Params.List
 	return len(all) == 1 && len(all[0].Names) < 2 && strings.HasSuffix(f.source(all[0].Type), "T")
 }
 
 // customSection encodes a WebAssembly custom section (section ID 0).
 func customSection(name string, content []byte) []byte {
-	body := append(lengthOf(len(name)), name...)
+	body := append(encodeLEB128(len(name)), name...)
 	body = append(body, content...)
-	return append(append([]byte{0}, lengthOf(len(body))...), body...)
+	return append(append([]byte{0}, encodeLEB128(len(body))...), body...)
 }
 
-// lengthOf encodes n as unsigned LEB128.
-func lengthOf(n int) []byte {
+// encodeLEB128 encodes n as unsigned LEB128.
+func encodeLEB128(n int) []byte {
 	var all []byte
 	for ; n >= 0x80; n >>= 7 {
 		all = append(all, byte(n)|0x80)

@@ -11,26 +11,26 @@ import (
 // The labs that build on Raft test a key/value service: kvraft until 2024, then kvraft1 and
 // kvraft1/rsm. Their tests are in the service's directory, and the student's Raft is in another.
 
-var errShards = errors.New("tests with shards are not supported: " +
-	"name the folder with your raft.go, or kvraft")
+var errShards = errors.New("the sharding labs are not supported: " +
+	"pass the directory that contains your raft.go, or kvraft")
 
 // isService reports whether a directory contains a service and its tests. The lab fixes the name of
 // the client type and, since 2025, of the layer between the service and Raft.
-func isService(folder string, files []*ast.File) bool {
-	tests, _ := filepath.Glob(filepath.Join(folder, "*_test.go"))
+func isService(dir string, files []*ast.File) bool {
+	tests, _ := filepath.Glob(filepath.Join(dir, "*_test.go"))
 	return len(tests) > 0 && (declaresType(files, "Clerk") || declaresType(files, "RSM"))
 }
 
 // hasShards reports whether a directory is one of the sharding labs: shardmaster, shardctrler,
 // shardkv, shardgrp and so on.
-func hasShards(folder string) bool { return strings.HasPrefix(filepath.Base(folder), "shard") }
+func hasShards(dir string) bool { return strings.HasPrefix(filepath.Base(dir), "shard") }
 
 func declaresType(files []*ast.File, name string) bool {
 	for _, file := range files {
 		for _, declared := range file.Decls {
 			group, ok := declared.(*ast.GenDecl)
 			for i := 0; ok && i < len(group.Specs); i++ {
-				if one, isType := group.Specs[i].(*ast.TypeSpec); isType && one.Name.Name == name {
+				if pkg, isType := group.Specs[i].(*ast.TypeSpec); isType && pkg.Name.Name == name {
 					return true
 				}
 			}
@@ -42,24 +42,24 @@ func declaresType(files []*ast.File, name string) bool {
 // findRaft returns the directory of the student's Raft among the packages that the tests use, or
 // "".
 func (l *lab) findRaft() string {
-	if l.tinykv != "" || raftType(parseFolder(l.folder)) != "" {
-		return l.folder
+	if l.tinykv != "" || raftType(parseDir(l.dir)) != "" {
+		return l.dir
 	}
-	for _, one := range l.packages {
-		if !notOfStudent.MatchString(one.ImportPath) && raftType(parseFolder(one.Dir)) != "" {
-			return one.Dir
+	for _, pkg := range l.packages {
+		if !coursePackagePattern.MatchString(pkg.ImportPath) && raftType(parseDir(pkg.Dir)) != "" {
+			return pkg.Dir
 		}
 	}
 	return ""
 }
 
-// isOfService reports whether the tests are for a service built on Raft.
-func (l *lab) isOfService() bool { return l.raft != l.folder }
+// isServiceLab reports whether the tests are for a service built on Raft.
+func (l *lab) isServiceLab() bool { return l.raft != l.dir }
 
-// firstFolders returns the directories whose files keep their names on the page.
-func (l *lab) firstFolders() []string {
+// primaryDirs returns the directories whose files keep their names on the page.
+func (l *lab) primaryDirs() []string {
 	if l.tinykv == "" {
-		return []string{l.folder, l.raft}
+		return []string{l.dir, l.raft}
 	}
 	return []string{filepath.Join(l.tinykv, raftTests),
 		filepath.Join(l.tinykv, filepath.FromSlash("kv/raftstore"))}
@@ -67,36 +67,36 @@ func (l *lab) firstFolders() []string {
 
 // sources lists the files that the page can display. The student's code can span several packages.
 func (l *lab) sources() ([]string, error) {
-	files, err := filepath.Glob(filepath.Join(l.folder, "*.go"))
-	isOwn := l.isOfStudent
+	files, err := filepath.Glob(filepath.Join(l.dir, "*.go"))
+	isOwn := l.isStudentPackage
 	switch {
 	case l.tinykv != "":
 		// The test package belongs to the course.
-		files, err = filepath.Glob(filepath.Join(l.folder, "*_test.go"))
-	case l.isOfService():
+		files, err = filepath.Glob(filepath.Join(l.dir, "*_test.go"))
+	case l.isServiceLab():
 		own := l.ownPackages()
-		isOwn = func(one goPackage) bool { return own[one.ImportPath] }
+		isOwn = func(pkg goPackage) bool { return own[pkg.ImportPath] }
 	default:
 		return files, err
 	}
-	for _, one := range l.packages {
-		for i := 0; isOwn(one) && i < len(one.GoFiles); i++ {
-			files = append(files, filepath.Join(one.Dir, one.GoFiles[i]))
+	for _, pkg := range l.packages {
+		for i := 0; isOwn(pkg) && i < len(pkg.GoFiles); i++ {
+			files = append(files, filepath.Join(pkg.Dir, pkg.GoFiles[i]))
 		}
 	}
 	return files, err
 }
 
-// shownName returns the name of a file in the trace, in panics and on the page. These names omit
+// displayName returns the name of a file in the trace, in panics and on the page. These names omit
 // the directory, so a duplicate is prefixed with the name of its directory.
-func (l *lab) shownName(path string) string {
-	folder, name := filepath.Split(path)
-	for _, first := range l.firstFolders() {
-		if first == filepath.Clean(folder) {
+func (l *lab) displayName(path string) string {
+	dir, name := filepath.Split(path)
+	for _, first := range l.primaryDirs() {
+		if first == filepath.Clean(dir) {
 			return name
 		}
 		if _, err := os.Stat(filepath.Join(first, name)); err == nil {
-			return filepath.Base(folder) + "_" + name
+			return filepath.Base(dir) + "_" + name
 		}
 	}
 	return name

@@ -7,18 +7,18 @@ import (
 	"testing"
 )
 
-// serviceFolder returns the test lab's key/value service, which is built on the mutex solution.
-func serviceFolder(t *testing.T) string {
-	folder, err := filepath.Abs(filepath.Join(ourLab, "kvraft"))
+// serviceDir returns the test lab's key/value service, which is built on the mutex solution.
+func serviceDir(t *testing.T) string {
+	dir, err := filepath.Abs(filepath.Join(testLabDir, "kvraft"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	return resolved(t, folder)
+	return evalSymlinks(t, dir)
 }
 
 // The trace contains client requests and results as well as the events of the underlying Raft.
 func TestServiceTracesClientsAndRaft(t *testing.T) {
-	file := buildOnce(t, serviceFolder(t))
+	file := buildOnce(t, serviceDir(t))
 	trace := run(t, file, "TestUnreliable3A", 1, "RAFTKIT_ASK=20000", "RAFTKIT_SHUFFLE=10")
 	if !trace.passed {
 		t.Fatal(trace.output)
@@ -31,7 +31,7 @@ func TestServiceTracesClientsAndRaft(t *testing.T) {
 	for _, line := range trace.lines {
 		if call, ok := line["call"].(string); ok && line["ask"] != nil {
 			calls[line["ask"]] = call
-			clients[number(t, line, "client")] = true
+			clients[intField(t, line, "client")] = true
 			if value, _ := line["value"].(string); call == "Append" && !strings.HasPrefix(value, "(") {
 				t.Errorf("wrong value: %v", line)
 			}
@@ -41,26 +41,26 @@ func TestServiceTracesClientsAndRaft(t *testing.T) {
 		}
 		if ask := line["answer"]; ask != nil {
 			if _, hasValue := line["value"]; hasValue != (calls[ask] == "Get") {
-				t.Errorf("%s is answered by %v", calls[ask], line)
+				t.Errorf("unexpected response to %s: %v", calls[ask], line)
 			}
 			answered[calls[ask]]++
 			delete(calls, ask)
 		}
 	}
 	if len(clients) != 4 || len(calls) > 0 || answered["Get"] < 15 || answered["Append"] < 15 {
-		t.Errorf("%d clients, answers %v, without one: %v", len(clients), answered, calls)
+		t.Errorf("%d clients, responses: %v, unanswered: %v", len(clients), answered, calls)
 	}
 }
 
 func TestSectionIncludesServiceAndRaft(t *testing.T) {
 	want := "client.go config.go server.go test_test.go mutex_config.go persister.go raft.go"
-	if got := packedFiles(t, serviceFolder(t)); got != want {
+	if got := packedFiles(t, serviceDir(t)); got != want {
 		t.Error(got)
 	}
 }
 
 func TestDetectsServiceDirectories(t *testing.T) {
-	parent := resolved(t, t.TempDir())
+	parent := evalSymlinks(t, t.TempDir())
 	write := func(path, text string) string {
 		path = filepath.Join(parent, filepath.FromSlash(path))
 		if err := os.MkdirAll(filepath.Dir(path), 0777); err != nil {
@@ -72,23 +72,23 @@ func TestDetectsServiceDirectories(t *testing.T) {
 		return filepath.Dir(path)
 	}
 	for _, name := range []string{"kvraft", "kvraft1/rsm", "shardkv", "shardkv1/shardgrp"} {
-		of := "Clerk"
+		typ := "Clerk"
 		if strings.HasSuffix(name, "rsm") {
-			of = "RSM"
+			typ = "RSM"
 		}
 		write(name+"/a_test.go", "package a\n")
-		folder := write(name+"/a.go", "package a\n\ntype "+of+" struct{}\n")
-		found, err := findTests(folder)
+		dir := write(name+"/a.go", "package a\n\ntype "+typ+" struct{}\n")
+		found, err := findTestDir(dir)
 		if strings.HasPrefix(name, "shard") {
 			if err != errShards {
 				t.Errorf("%s: %v", name, err)
 			}
-		} else if err != nil || found != folder {
+		} else if err != nil || found != dir {
 			t.Errorf("%s: %s, %v", name, found, err)
 		}
 	}
 	err := build(filepath.Join(parent, "kvraft"), filepath.Join(parent, "raft.wasm"))
-	if err == nil || !strings.Contains(err.Error(), "use no Raft") {
+	if err == nil || !strings.Contains(err.Error(), "do not use Raft") {
 		t.Error(err)
 	}
 }

@@ -14,9 +14,9 @@ import (
 
 var (
 	// Code that starts an election.
-	elects = regexp.MustCompile(`(?i)elect|candidat|campaign`)
+	electionPattern = regexp.MustCompile(`(?i)elect|candidat|campaign`)
 	// Code that sleeps or waits on a timer.
-	sleeps = regexp.MustCompile(`time\.(Sleep|After)\(|<-\s*[\w.]+\.C\b`)
+	sleepPattern = regexp.MustCompile(`time\.(Sleep|After)\(|<-\s*[\w.]+\.C\b`)
 	// The name of a flag or counter that acts as a timer.
 	timerName = regexp.MustCompile(
 		`(?i)heart|beat|hb|heard|recei|recv|contact|rpc|reset|time|tick|elaps|idle`)
@@ -37,14 +37,14 @@ type timerSignals struct {
 func (h *assignmentHooks) findSignals(files []*sourceFile) *timerSignals {
 	s := &timerSignals{channels: map[types.Object]bool{}, expired: map[types.Object]string{},
 		counters: map[types.Object]bool{}, senders: map[types.Object]bool{}}
-	if h.types.home.Scope().Lookup("Make") == nil {
+	if h.types.pkg.Scope().Lookup("Make") == nil {
 		return s // TinyKV has no RPC handlers in which to observe a reset
 	}
 	others := map[types.Object]bool{}
 	for _, f := range files {
 		for _, function := range f.functions() {
 			text := f.source(function)
-			isTicker := sleeps.MatchString(text) && elects.MatchString(text)
+			isTicker := sleepPattern.MatchString(text) && electionPattern.MatchString(text)
 			ast.Inspect(function, func(node ast.Node) bool {
 				switch node := node.(type) {
 				case *ast.SelectStmt:
@@ -87,15 +87,16 @@ func (s *timerSignals) addFlag(flag types.Object, value string) {
 // Channels that leave the timer running are added to others.
 func (h *assignmentHooks) findChannels(f *sourceFile, in *ast.FuncDecl, wait *ast.SelectStmt,
 	channels, others map[types.Object]bool) {
-	isNew, isElection, hasTimer := false, elects.MatchString(in.Name.Name), false
+	isNew, isElection, hasTimer := false, electionPattern.MatchString(in.Name.Name), false
 	for _, clause := range wait.Body.List {
-		if from := awaited(clause); from != nil && sleeps.MatchString("<-"+f.source(from)) {
+		if from := awaitedChannel(clause); from != nil &&
+			sleepPattern.MatchString("<-"+f.source(from)) {
 			hasTimer, isNew = true, isNew || h.isNewTimer(from, in, wait)
-			isElection = isElection || elects.MatchString(f.source(clause))
+			isElection = isElection || electionPattern.MatchString(f.source(clause))
 		}
 	}
 	for _, clause := range wait.Body.List {
-		channel, ok := awaited(clause).(*ast.SelectorExpr)
+		channel, ok := awaitedChannel(clause).(*ast.SelectorExpr)
 		if !ok || !hasTimer || h.field(channel.Sel) == nil {
 			continue
 		}
@@ -109,15 +110,15 @@ func (h *assignmentHooks) findChannels(f *sourceFile, in *ast.FuncDecl, wait *as
 	}
 }
 
-// awaited returns the channel that a select case receives from, or nil.
-func awaited(clause ast.Stmt) ast.Expr {
+// awaitedChannel returns the channel that a select case receives from, or nil.
+func awaitedChannel(clause ast.Stmt) ast.Expr {
 	comm := clause.(*ast.CommClause).Comm
 	if plain, ok := comm.(*ast.ExprStmt); ok {
 		if arrow, ok := plain.X.(*ast.UnaryExpr); ok {
 			return arrow.X
 		}
 	}
-	from, _ := received(comm)
+	from, _ := receiveOperands(comm)
 	return from
 }
 
@@ -131,8 +132,9 @@ func (h *assignmentHooks) isNewTimer(from ast.Expr, in *ast.FuncDecl, wait *ast.
 	timer, _ := channel.X.(*ast.Ident)
 	var loop *ast.ForStmt
 	ast.Inspect(in, func(node ast.Node) bool {
-		if one, ok := node.(*ast.ForStmt); ok && one.Pos() < wait.Pos() && wait.End() <= one.End() {
-			loop = one
+		if stmt, ok := node.(*ast.ForStmt); ok && stmt.Pos() < wait.Pos() &&
+			wait.End() <= stmt.End() {
+			loop = stmt
 		}
 		return true
 	})
@@ -141,12 +143,12 @@ func (h *assignmentHooks) isNewTimer(from ast.Expr, in *ast.FuncDecl, wait *ast.
 		declared.Pos() < wait.Pos()
 }
 
-var resets = regexp.MustCompile(`(?i)^[\w.]*reset\w*\(`)
+var resetCallPattern = regexp.MustCompile(`(?i)^[\w.]*reset\w*\(`)
 
 // resetsTimer reports whether a select case resets a timer unconditionally.
 func resetsTimer(f *sourceFile, clause *ast.CommClause) bool {
 	for _, statement := range clause.Body {
-		if resets.MatchString(f.source(statement)) {
+		if resetCallPattern.MatchString(f.source(statement)) {
 			return true
 		}
 	}
@@ -197,8 +199,8 @@ func storedConstant(statement ast.Stmt) (target ast.Expr, value string) {
 	return target, value
 }
 
-// signalled returns the field through which a statement resets the election timer, or nil.
-func (h *assignmentHooks) signalled(statement ast.Stmt) ast.Expr {
+// signaledField returns the field through which a statement resets the election timer, or nil.
+func (h *assignmentHooks) signaledField(statement ast.Stmt) ast.Expr {
 	s := h.signals
 	if target, value := storedConstant(statement); target != nil {
 		field := h.timerField(target)
@@ -213,15 +215,15 @@ func (h *assignmentHooks) signalled(statement ast.Stmt) ast.Expr {
 	case *ast.SendStmt:
 		channels = append(channels, statement.Chan)
 	case *ast.ExprStmt:
-		if call, ok := statement.X.(*ast.CallExpr); ok && s.senders[h.called(call)] {
+		if call, ok := statement.X.(*ast.CallExpr); ok && s.senders[h.callee(call)] {
 			channels = call.Args
 		}
 	case *ast.GoStmt:
 		function, ok := statement.Call.Fun.(*ast.FuncLit)
 		if ok && len(function.Body.List) == 1 && len(statement.Call.Args) == 0 {
-			return h.signalled(function.Body.List[0])
+			return h.signaledField(function.Body.List[0])
 		}
-		return h.signalled(&ast.ExprStmt{X: statement.Call})
+		return h.signaledField(&ast.ExprStmt{X: statement.Call})
 	}
 	for _, channel := range channels {
 		if field, ok := channel.(*ast.SelectorExpr); ok && s.channels[h.field(field.Sel)] {
@@ -231,8 +233,8 @@ func (h *assignmentHooks) signalled(statement ast.Stmt) ast.Expr {
 	return nil
 }
 
-// called returns the student's function or method that a call refers to, or nil.
-func (h *assignmentHooks) called(call *ast.CallExpr) types.Object {
+// callee returns the student's function or method that a call refers to, or nil.
+func (h *assignmentHooks) callee(call *ast.CallExpr) types.Object {
 	name, _ := call.Fun.(*ast.Ident)
 	if method, ok := call.Fun.(*ast.SelectorExpr); ok {
 		name = method.Sel
@@ -244,7 +246,7 @@ func (h *assignmentHooks) called(call *ast.CallExpr) types.Object {
 // for the call.
 func (h *assignmentHooks) hookSignal(f *sourceFile, statement ast.Stmt, at token.Pos,
 	format string) {
-	signal := h.signalled(statement)
+	signal := h.signaledField(statement)
 	if signal == nil {
 		return
 	}

@@ -91,7 +91,7 @@ func (rf *Raft) RequestVote() {
 func TestDetectsElectionTimerSignals(t *testing.T) {
 	file := parseText(t, signalsText)
 	hookAssignments([]*sourceFile{file}, "Raft")
-	edited := parseText(t, file.edited())
+	edited := parseText(t, file.editedText())
 	_, handler, _ := strings.Cut(edited.text, "RequestVote")
 	for _, line := range strings.Split(handler, "\n") {
 		if strings.Contains(line, "TimerRestarted") != strings.Contains(line, "// restarts") {
@@ -115,7 +115,7 @@ func (rf *Raft) Start(command int) {
 }
 `)
 		if got := fmt.Sprint(hookAssignments([]*sourceFile{file}, "Raft").elements); got != want {
-			t.Errorf("%s, and not %s", got, want)
+			t.Errorf("got %s, want %s", got, want)
 		}
 	}
 }

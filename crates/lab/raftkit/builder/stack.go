@@ -5,10 +5,10 @@ import "path/filepath"
 // stackFile is the file that the kit adds to Go's runtime.
 const stackFile = "raftkit_stack.go"
 
-// stackHash is the source of a function that hashes the return addresses of all frames. In
+// stackHashSource is the source of a function that hashes the return addresses of all frames. In
 // WebAssembly, each one is stored directly above its frame, whose size is determined by the program
 // counter.
-const stackHash = `package runtime
+const stackHashSource = `package runtime
 
 import (
 	"internal/abi"
@@ -17,12 +17,12 @@ import (
 	"unsafe"
 )
 
-// raftkitFrames has the sizes of frames with their return addresses; 0 for the oldest frame.
+// raftkitFrames caches frame sizes, including the return address. The outermost frame has size 0.
 var raftkitFrames [4093]struct{ pc, size uintptr }
 
 //go:linkname raftkitStackHash
 var raftkitStackHash = func() (hash uint64) {
-	// Each call can move the stack, so only the distance from its end is kept.
+	// Any call can move the stack, so track the offset from its top instead of a pointer.
 	pc, left := sys.GetCallerPC(), getg().stack.hi-sys.GetCallerSP()
 	for {
 		hash = (hash ^ hash>>29 ^ uint64(pc)) * 0x9e3779b97f4a7c15
@@ -45,8 +45,8 @@ var raftkitStackHash = func() (hash uint64) {
 
 // writeStackHash lets the kit recognize a stack without unwinding it. This is only an optimization.
 func (h *hooks) writeStackHash() error {
-	if h.missing.stackHash {
+	if h.disabledHooks.stackHash {
 		return nil
 	}
-	return h.copyAs(filepath.Join(h.root, "src", "runtime", stackFile), stackHash)
+	return h.writeOverlay(filepath.Join(h.root, "src", "runtime", stackFile), stackHashSource)
 }

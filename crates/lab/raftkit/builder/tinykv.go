@@ -18,33 +18,33 @@ const (
 )
 
 // findTinyKV returns the root of the TinyKV module that contains a directory, or "".
-func findTinyKV(named string) string {
-	folder, err := filepath.Abs(named)
+func findTinyKV(path string) string {
+	dir, err := filepath.Abs(path)
 	if err != nil {
 		return ""
 	}
-	if folder, err = filepath.EvalSymlinks(folder); err != nil {
+	if dir, err = filepath.EvalSymlinks(dir); err != nil {
 		return ""
 	}
 	for {
-		if isFolder(folder, raftTests) && isFolder(folder, storeTests) {
-			return folder
+		if isDir(dir, raftTests) && isDir(dir, storeTests) {
+			return dir
 		}
-		if folder == filepath.Dir(folder) {
+		if dir == filepath.Dir(dir) {
 			return ""
 		}
-		folder = filepath.Dir(folder)
+		dir = filepath.Dir(dir)
 	}
 }
 
-func isFolder(parent, path string) bool {
+func isDir(parent, path string) bool {
 	info, err := os.Stat(filepath.Join(parent, filepath.FromSlash(path)))
 	return err == nil && info.IsDir()
 }
 
-// buildTinyKV builds both programs, or only one if named is inside the raft or kv directory.
-func buildTinyKV(module, named, output string) error {
-	below, err := filepath.EvalSymlinks(named)
+// buildTinyKV builds both programs, or only one if path is inside the raft or kv directory.
+func buildTinyKV(module, path, output string) error {
+	below, err := filepath.EvalSymlinks(path)
 	if err == nil {
 		below, err = filepath.Abs(below)
 	}
@@ -54,26 +54,26 @@ func buildTinyKV(module, named, output string) error {
 	below = strings.TrimPrefix(filepath.ToSlash(strings.TrimPrefix(below, module)), "/")
 	part := strings.SplitN(below, "/", 2)[0]
 	if part != "kv" {
-		folder := filepath.Join(module, raftTests)
-		if err := buildFolder(folder, output); err != nil || part == raftTests {
+		dir := filepath.Join(module, raftTests)
+		if err := buildDir(dir, output); err != nil || part == raftTests {
 			return err
 		}
 	}
 	if part != "kv" || filepath.Base(output) == raftOutput {
 		output = filepath.Join(filepath.Dir(output), storeOutput)
 	}
-	return buildFolder(filepath.Join(module, filepath.FromSlash(storeTests)), output)
+	return buildDir(filepath.Join(module, filepath.FromSlash(storeTests)), output)
 }
 
-// isOfStudent reports whether a TinyKV package is one that the student implements.
-func (l *lab) isOfStudent(one goPackage) bool {
-	path := l.pathIn(one)
+// isStudentPackage reports whether a TinyKV package is one that the student implements.
+func (l *lab) isStudentPackage(pkg goPackage) bool {
+	path := l.packagePath(pkg)
 	return path == raftTests || path == "kv/raftstore" || strings.HasPrefix(path, "kv/raftstore/")
 }
 
-// pathIn returns a package's path within the TinyKV module, or "" if it is outside.
-func (l *lab) pathIn(one goPackage) string {
-	path, err := filepath.Rel(l.tinykv, one.Dir)
+// packagePath returns a package's path within the TinyKV module, or "" if it is outside.
+func (l *lab) packagePath(pkg goPackage) string {
+	path, err := filepath.Rel(l.tinykv, pkg.Dir)
 	if err != nil || strings.HasPrefix(path, "..") {
 		return ""
 	}

@@ -8,24 +8,24 @@ import (
 	"testing"
 )
 
-func tinykvFolder(t *testing.T) string {
-	folder, err := filepath.Abs(filepath.Join("..", "..", "..", "..", "tests", "tinykv"))
+func tinykvDir(t *testing.T) string {
+	dir, err := filepath.Abs(filepath.Join("..", "..", "..", "..", "tests", "tinykv"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	return resolved(t, folder)
+	return evalSymlinks(t, dir)
 }
 
 // TinyKV builds into two programs, because its tests are in two packages.
 func TestTinyKVRunsItsTests(t *testing.T) {
-	module, output := tinykvFolder(t), t.TempDir()
+	module, output := tinykvDir(t), t.TempDir()
 	raft := filepath.Join(output, "raft.wasm")
 	if err := build(module, raft); err != nil {
 		t.Fatal(err)
 	}
 	program, _ := os.ReadFile(filepath.Join(output, storeOutput))
 	if !bytes.Contains(program, []byte(stackFile)) {
-		t.Error("the hash of stacks does not compile with this Go, so all runs are slower")
+		t.Error("the stack hash patch does not compile with this Go version, which slows down all runs")
 	}
 	alone := run(t, raft, "2AA", 1)
 	if !alone.passed || len(alone.lines) > 0 {
@@ -37,19 +37,25 @@ func TestTinyKVRunsItsTests(t *testing.T) {
 	}
 	checkPeers(t, stores)
 	checkDigests(t, stores)
-	t.Run("by hand", func(t *testing.T) { checkStoresByHand(t, filepath.Join(output, storeOutput)) })
-	t.Run("regions", func(t *testing.T) { checkRegionsByHand(t, filepath.Join(output, storeOutput)) })
-	t.Run("held messages", func(t *testing.T) {
-		checkStoreMessagesByHand(t, filepath.Join(output, storeOutput))
+	t.Run("interactive", func(t *testing.T) {
+		checkInteractiveStores(t,
+			filepath.Join(output, storeOutput))
 	})
-	t.Run("from a test", func(t *testing.T) {
-		checkStoreTesterFallsSilent(t, filepath.Join(output, storeOutput))
+	t.Run("regions", func(t *testing.T) {
+		checkInteractiveRegions(t,
+			filepath.Join(output, storeOutput))
+	})
+	t.Run("held messages", func(t *testing.T) {
+		checkInteractiveStoreMessages(t, filepath.Join(output, storeOutput))
+	})
+	t.Run("takeover", func(t *testing.T) {
+		checkTakeoverStopsStoreTester(t, filepath.Join(output, storeOutput))
 	})
 }
 
 func TestDuplicateResponseTracesBothLines(t *testing.T) {
-	module := resolved(t, t.TempDir())
-	if err := os.CopyFS(module, os.DirFS(tinykvFolder(t))); err != nil {
+	module := evalSymlinks(t, t.TempDir())
+	if err := os.CopyFS(module, os.DirFS(tinykvDir(t))); err != nil {
 		t.Fatal(err)
 	}
 	router, output := filepath.Join(module, "kv/raftstore/router.go"), filepath.Join(module, "s.wasm")
@@ -61,11 +67,13 @@ func TestDuplicateResponseTracesBothLines(t *testing.T) {
 	if err := build(filepath.Join(module, "kv"), output); err != nil {
 		t.Fatal(err)
 	}
-	tr := run(t, output, handTest, 1, "RAFTKIT_SERVERS=3", ask(1000, "scan", 0, "", ""), "@2000=end")
-	told := tr.with("responds")
-	if len(told) != 2 || told[0]["at"] != "router.go:15" || told[1]["at"] != "router.go:17" ||
-		told[1]["flaw"] != "second" {
-		t.Error(told)
+	tr := run(t, output, interactiveTestPattern, 1, "RAFTKIT_SERVERS=3",
+		operationCommand(1000, "scan", 0, "", ""), "@2000=end")
+	responses := tr.linesWith("responds")
+	if len(responses) != 2 || responses[0]["at"] != "router.go:15" ||
+		responses[1]["at"] != "router.go:17" ||
+		responses[1]["flaw"] != "second" {
+		t.Error(responses)
 	}
 }
 
@@ -74,44 +82,45 @@ func TestDuplicateResponseTracesBothLines(t *testing.T) {
 func checkPeers(t *testing.T, tr trace) {
 	t.Helper()
 	terms := map[int]int{}
-	lives := map[int]int{}
-	named := map[string]bool{}
-	for _, line := range tr.with("id") {
-		term, last := number(t, line, "term"), number(t, line, "last")
-		if number(t, line, "group") != 1 || number(t, line, "commit") > last {
+	incarnations := map[int]int{}
+	attributed := map[string]bool{}
+	for _, line := range tr.linesWith("id") {
+		term, last := intField(t, line, "term"), intField(t, line, "last")
+		if intField(t, line, "group") != 1 || intField(t, line, "commit") > last {
 			t.Fatalf("wrong state: %v", line)
 		}
 		if runs := line["log"].([]interface{}); last > 0 && len(runs) == 0 {
-			t.Fatalf("no terms: %v", line)
+			t.Fatalf("log has no terms: %v", line)
 		}
 		if peers := line["peers"].([]interface{}); len(peers) != 3 || peers[0] != 1.0 {
 			t.Fatalf("wrong members: %v", line)
 		}
 		if at, _ := line["at"].(string); !strings.Contains(at, ".go:") {
-			t.Fatalf("no line of code: %v", line)
+			t.Fatalf("missing source location: %v", line)
 		}
 		by, _ := line["by"].(map[string]interface{})
 		for part := range by {
-			named[part] = true
+			attributed[part] = true
 		}
-		id := number(t, line, "id")
-		lives[id] = number(t, line, "life")
+		id := intField(t, line, "id")
+		incarnations[id] = intField(t, line, "life")
 		if line["leads"] == true {
 			if other, known := terms[term]; known && other != id {
-				t.Errorf("%d and %d lead in term %d", other, id, term)
+				t.Errorf("%d and %d are both leaders in term %d", other, id, term)
 			}
 			terms[term] = id
 		}
 	}
-	starts, kills := len(tr.with("start")), len(tr.with("kill"))
-	if len(lives) != 3 || len(terms) < 4 || starts != 12 || kills != 12 {
-		t.Errorf("%d peers, %d leaders, %d starts, %d kills", len(lives), len(terms), starts, kills)
+	starts, kills := len(tr.linesWith("start")), len(tr.linesWith("kill"))
+	if len(incarnations) != 3 || len(terms) < 4 || starts != 12 || kills != 12 {
+		t.Errorf("%d peers, %d leaders, %d starts, %d kills", len(incarnations), len(terms), starts,
+			kills)
 	}
-	if len(named) < 6 {
-		t.Errorf("assignments are named only for %v", named)
+	if len(attributed) < 6 {
+		t.Errorf("assignments were traced only for %v", attributed)
 	}
-	if links := len(tr.with("link")); links != 24 {
-		t.Errorf("%d links were cut and mended", links)
+	if links := len(tr.linesWith("link")); links != 24 {
+		t.Errorf("got %d link changes, want 24", links)
 	}
 	checkPeerMessages(t, tr)
 }
@@ -120,37 +129,37 @@ func checkPeers(t *testing.T, tr trace) {
 func checkDigests(t *testing.T, tr trace) {
 	t.Helper()
 	sums, different := map[int]int{}, map[int]bool{}
-	for _, line := range tr.with("sum") {
-		index, sum := number(t, line, "index"), number(t, line, "sum")
+	for _, line := range tr.linesWith("sum") {
+		index, sum := intField(t, line, "index"), intField(t, line, "sum")
 		if first, ok := sums[index]; ok && first != sum {
-			t.Errorf("other data than %d: %v", first, line)
+			t.Errorf("digest differs from %d at the same index: %v", first, line)
 		}
 		sums[index], different[sum] = sum, true
 	}
 	if len(different) < 3 {
-		t.Errorf("three keys were written, and the data are %v", sums)
+		t.Errorf("want at least three distinct digests, got %v", sums)
 	}
 }
 
 // Some solutions query storage first, and get the term of an overwritten entry.
 func TestTermsAreReadFromEntries(t *testing.T) {
-	module := tinykvFolder(t)
-	files := hooked(t, filepath.Join(module, "kv", "test_raftstore"), missing{})
-	if !strings.Contains(files[filepath.Join(module, "raft", "raft.go")], termInMemory) {
-		t.Error("only the student's Term is asked")
+	module := tinykvDir(t)
+	files := instrumentedFiles(t, filepath.Join(module, "kv", "test_raftstore"), disabledHooks{})
+	if !strings.Contains(files[filepath.Join(module, "raft", "raft.go")], inMemoryTermSource) {
+		t.Error("terms should be read from RaftLog.entries first")
 	}
 	if entriesField.MatchString("type RaftLog struct {\n\tentries map[uint64]pb.Entry\n}") {
-		t.Error("a map is taken for the course's entries")
+		t.Error("a map was mistaken for the course's entries slice")
 	}
 }
 
 func TestTinyKVTesterIsHooked(t *testing.T) {
-	folder := filepath.Join(tinykvFolder(t), "kv", "test_raftstore")
-	files := hooked(t, folder, missing{})
+	dir := filepath.Join(tinykvDir(t), "kv", "test_raftstore")
+	files := instrumentedFiles(t, dir, disabledHooks{})
 	for name, hook := range map[string]string{
-		"cluster.go": "raftkit.ScanBegins", "node.go": `is dropped", "of Raft")`,
+		"cluster.go": "raftkit.ScanStarted", "node.go": `is dropped", "of Raft")`,
 	} {
-		if !strings.Contains(files[filepath.Join(folder, name)], hook) {
+		if !strings.Contains(files[filepath.Join(dir, name)], hook) {
 			t.Errorf("%s lacks %s", name, hook)
 		}
 	}
@@ -161,8 +170,8 @@ func checkPeerMessages(t *testing.T, tr trace) {
 	t.Helper()
 	calls := map[int]string{}
 	ends := map[string]int{}
-	for _, line := range tr.with("rpc") {
-		rpc := number(t, line, "rpc")
+	for _, line := range tr.linesWith("rpc") {
+		rpc := intField(t, line, "rpc")
 		if call, ok := line["call"].(string); ok {
 			calls[rpc] = call
 		} else if reply, ok := line["reply"].(map[string]interface{}); ok {
@@ -182,20 +191,20 @@ func checkPeerMessages(t *testing.T, tr trace) {
 }
 
 func TestFindsTinyKVRoot(t *testing.T) {
-	module := tinykvFolder(t)
+	module := tinykvDir(t)
 	for _, below := range []string{".", "raft", "kv/raftstore", "kv/raftstore/peer.go"} {
 		if found := findTinyKV(filepath.Join(module, filepath.FromSlash(below))); found != module {
 			t.Errorf("%s: %q", below, found)
 		}
 	}
-	if found := findTinyKV(labFolder(t, "mutex")); found != "" {
-		t.Errorf("a lab is no TinyKV, but %q", found)
+	if found := findTinyKV(solutionDir(t, "mutex")); found != "" {
+		t.Errorf("an MIT lab was detected as TinyKV at %q", found)
 	}
 }
 
 // The page must show the student's code, not the course's.
 func TestOnlyStudentFilesArePacked(t *testing.T) {
-	got := packedFiles(t, filepath.Join(tinykvFolder(t), "kv", "test_raftstore"))
+	got := packedFiles(t, filepath.Join(tinykvDir(t), "kv", "test_raftstore"))
 	want := "test_test.go callback.go keys.go log.go raft.go rawnode.go " +
 		"peer.go region.go router.go store.go"
 	if got != want {
@@ -205,7 +214,7 @@ func TestOnlyStudentFilesArePacked(t *testing.T) {
 
 // A panic in the course's log.go must not be attributed to the student's log.go.
 func TestDuplicateFileNamesAreDisambiguated(t *testing.T) {
-	tinykv, lab := tinykvFolder(t), filepath.Dir(serviceFolder(t))
+	tinykv, lab := tinykvDir(t), filepath.Dir(serviceDir(t))
 	for _, test := range []struct{ tests, file, begin string }{
 		{filepath.Join(tinykv, "kv", "test_raftstore"), filepath.Join(tinykv, "log", "log.go"),
 			"//line log_log.go:1\n"},
@@ -215,7 +224,8 @@ func TestDuplicateFileNamesAreDisambiguated(t *testing.T) {
 			"//line mutex_config.go:1\n"},
 		{filepath.Join(lab, "kvraft"), filepath.Join(lab, "mutex", "raft.go"), "// Package raft"},
 	} {
-		if text := hooked(t, test.tests, missing{})[test.file]; !strings.HasPrefix(text, test.begin) {
+		if text := instrumentedFiles(t, test.tests,
+			disabledHooks{})[test.file]; !strings.HasPrefix(text, test.begin) {
 			t.Errorf("%s begins with %.40q", test.file, text)
 		}
 	}

@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-// goMin is the oldest minor version of Go whose programs the page can run step by step.
-const goMin = 24
+// minGoMinorVersion is the oldest minor version of Go whose programs the page can run step by step.
+const minGoMinorVersion = 24
 
 // A toolchain is the Go installation that builds the lab. The lab's go.mod can select it.
 type toolchain struct {
@@ -23,23 +23,23 @@ type toolchain struct {
 	modules string // GOMODCACHE
 }
 
-func findToolchain(folder string) (toolchain, error) {
+func findToolchain(dir string) (toolchain, error) {
 	command := exec.Command("go", "env", "GOVERSION", "GOROOT", "GOPATH", "GOFLAGS", "GOMODCACHE")
-	command.Dir = folder
-	var problem strings.Builder
-	command.Stderr = &problem
+	command.Dir = dir
+	var stderr strings.Builder
+	command.Stderr = &stderr
 	output, err := command.Output()
 	if err != nil {
-		return toolchain{}, errors.New("Go does not start in this folder: " +
-			strings.TrimSpace(problem.String()+" "+err.Error()))
+		return toolchain{}, errors.New("cannot run the go command in this directory: " +
+			strings.TrimSpace(stderr.String()+" "+err.Error()))
 	}
-	lines := append(strings.Split(plainLines(string(output)), "\n"), "", "", "", "", "")
+	lines := append(strings.Split(normalizeNewlines(string(output)), "\n"), "", "", "", "", "")
 	found := toolchain{version: lines[0], command: "go", root: lines[1], path: lines[2],
 		flags: lines[3], modules: lines[4]}
-	if minor := minorVersion(found.version); minor < goMin {
+	if minor := minorVersion(found.version); minor < minGoMinorVersion {
 		return found, fmt.Errorf("raftkit needs Go 1.%d or newer, and this is %s: "+
-			"install the newest from https://go.dev/dl and run this again",
-			goMin, strings.Replace(found.version, "go", "Go ", 1))
+			"install the latest version from https://go.dev/dl and try again",
+			minGoMinorVersion, strings.Replace(found.version, "go", "Go ", 1))
 	}
 	if root, err := filepath.EvalSymlinks(found.root); err == nil {
 		found.root = root
@@ -47,9 +47,9 @@ func findToolchain(folder string) (toolchain, error) {
 	return found, nil
 }
 
-// leaveModules points GOROOT at a symlink if the toolchain is in the module cache, as it is when
-// go.mod selects it. Go does not allow overlays for files in the module cache.
-func (t *toolchain) leaveModules(temp string) (environment []string) {
+// linkOutOfModuleCache points GOROOT at a symlink if the toolchain is in the module cache, as it is
+// when go.mod selects it. Go does not allow overlays for files in the module cache.
+func (t *toolchain) linkOutOfModuleCache(temp string) (environment []string) {
 	modules, err := filepath.EvalSymlinks(t.modules)
 	if err != nil || !strings.HasPrefix(t.root, modules+string(filepath.Separator)) {
 		return nil

@@ -8,19 +8,19 @@ import (
 )
 
 func TestToolchainInModuleCacheIsSymlinked(t *testing.T) {
-	modules, temp := resolved(t, t.TempDir()), t.TempDir()
+	modules, temp := evalSymlinks(t, t.TempDir()), t.TempDir()
 	root := filepath.Join(modules, "golang.org", "toolchain")
 	if err := os.MkdirAll(filepath.Join(root, "src"), 0777); err != nil {
 		t.Fatal(err)
 	}
 	own := toolchain{command: "go", root: "/usr/local/go", modules: modules}
-	if environment := own.leaveModules(temp); environment != nil || own.command != "go" {
+	if environment := own.linkOutOfModuleCache(temp); environment != nil || own.command != "go" {
 		t.Errorf("%v, %v", environment, own)
 	}
 	chosen := toolchain{command: "go", root: root, modules: modules}
-	environment := strings.Join(chosen.leaveModules(temp), " ")
+	environment := strings.Join(chosen.linkOutOfModuleCache(temp), " ")
 	if environment != "GOROOT="+chosen.root+" GOTOOLCHAIN=local" ||
-		resolved(t, chosen.root) != root || strings.HasPrefix(chosen.root, modules) ||
+		evalSymlinks(t, chosen.root) != root || strings.HasPrefix(chosen.root, modules) ||
 		chosen.command != filepath.Join(root, "bin", "go") {
 		t.Errorf("%s, %v", environment, chosen)
 	}

@@ -17,7 +17,7 @@ var allTests = []string{"TestInitialElection3A", "TestReElection3A", "TestManyEl
 
 func TestSolutionsPassAndTraceFullState(t *testing.T) {
 	for _, solution := range solutions {
-		file := buildOnce(t, labFolder(t, solution))
+		file := buildOnce(t, solutionDir(t, solution))
 		t.Run(solution, func(t *testing.T) {
 			t.Parallel()
 			trace := run(t, file, "3[A-D]$", 1)
@@ -33,7 +33,7 @@ func TestSolutionsPassAndTraceFullState(t *testing.T) {
 }
 
 func checkStates(t *testing.T, trace trace) {
-	states := trace.with("id")
+	states := trace.linesWith("id")
 	if len(states) < 10 {
 		t.Fatalf("only %d state lines", len(states))
 	}
@@ -44,7 +44,7 @@ func checkStates(t *testing.T, trace trace) {
 				t.Fatalf("no %s in %v", name, line)
 			}
 		}
-		if number(t, line, "applied") > number(t, line, "commit") {
+		if intField(t, line, "applied") > intField(t, line, "commit") {
 			t.Fatalf("applied, but not committed: %v", line)
 		}
 	}
@@ -52,34 +52,36 @@ func checkStates(t *testing.T, trace trace) {
 
 // checkLog compares the results of Start and the apply messages with the log that the kit reads.
 func checkLog(t *testing.T, trace trace) {
-	if shifts := trace.with("shift"); len(shifts) > 0 {
+	if shifts := trace.linesWith("shift"); len(shifts) > 0 {
 		t.Fatalf("the kit read wrong indexes: %v", shifts)
 	}
 	logs := map[int]map[string]interface{}{} // by incarnation
-	lives := map[int]int{}
+	incarnations := map[int]int{}
 	commands := 0
 	for _, line := range trace.lines {
 		switch {
 		case line["id"] != nil:
-			life := number(t, line, "life")
-			logs[life], lives[number(t, line, "id")] = line, life
+			incarnation := intField(t, line, "life")
+			logs[incarnation], incarnations[intField(t, line, "id")] = line, incarnation
 		case line["command"] != nil:
 			commands++
-			state, index := logs[lives[number(t, line, "to")]], number(t, line, "command")
+			state, index := logs[incarnations[intField(t, line, "to")]], intField(t, line,
+				"command")
 			term := termAt(state, index)
-			isInSnapshot := term == 0 && index <= number(t, state, "applied")
-			if term != number(t, line, "in") && !isInSnapshot {
+			isInSnapshot := term == 0 && index <= intField(t, state, "applied")
+			if term != intField(t, line, "in") && !isInSnapshot {
 				t.Fatalf("%v is not in the log of %v", line, state)
 			}
 		case line["apply"] != nil:
 			message := line["is"].(map[string]interface{})
-			state := logs[number(t, line, "life")]
-			if index := number(t, message, "CommandIndex"); index > number(t, state, "applied") {
+			state := logs[intField(t, line, "life")]
+			if index := intField(t, message, "CommandIndex"); index > intField(t, state,
+				"applied") {
 				t.Fatalf("%v is not applied in %v", line, state)
 			}
 		}
 	}
-	if applied := len(trace.with("apply")); applied < commands {
+	if applied := len(trace.linesWith("apply")); applied < commands {
 		t.Fatalf("%d commands, and only %d applied entries", commands, applied)
 	}
 }
@@ -95,29 +97,29 @@ func termAt(state map[string]interface{}, index int) int {
 }
 
 func checkMessages(t *testing.T, trace trace) {
-	begun, ended := map[int]bool{}, 0
-	for _, line := range trace.with("rpc") {
-		switch id := number(t, line, "rpc"); line["is"] {
+	started, ended := map[int]bool{}, 0
+	for _, line := range trace.linesWith("rpc") {
+		switch id := intField(t, line, "rpc"); line["is"] {
 		case nil:
-			begun[id] = true
+			started[id] = true
 		case "back", "lost":
 			ended++
 			fallthrough
 		default:
-			if !begun[id] {
-				t.Fatalf("%v has not begun", line)
+			if !started[id] {
+				t.Fatalf("event for an unknown request: %v", line)
 			}
 		}
 	}
-	if 2*ended < len(begun) {
-		t.Fatalf("%d messages, but only %d have an end", len(begun), ended)
+	if 2*ended < len(started) {
+		t.Fatalf("%d messages, but only %d completed", len(started), ended)
 	}
 }
 
 func TestRequestTracesCallerOfSender(t *testing.T) {
-	folder := labFolder(t, "modules")
-	for _, line := range run(t, buildOnce(t, folder), "TestBasicAgree3B", 1).with("call") {
-		if line["in"] != "askForVote" {
+	dir := solutionDir(t, "modules")
+	for _, line := range run(t, buildOnce(t, dir), "TestBasicAgree3B", 1).linesWith("call") {
+		if line["in"] != "requestVote" {
 			continue
 		}
 		via, _ := line["via"].(map[string]interface{})
@@ -126,11 +128,11 @@ func TestRequestTracesCallerOfSender(t *testing.T) {
 		}
 		return
 	}
-	t.Fatal("nobody asks for a vote")
+	t.Fatal("no vote request was traced")
 }
 
 func TestRunsAreDeterministicPerSeed(t *testing.T) {
-	file := buildOnce(t, labFolder(t, "mutex"))
+	file := buildOnce(t, solutionDir(t, "mutex"))
 	settings := []string{"RAFTKIT_DELAY=20000", "RAFTKIT_SHUFFLE=10"}
 	lines := func(seed int) string {
 		return fmt.Sprint(run(t, file, "TestPersist3C", seed, settings...).lines)
@@ -140,26 +142,26 @@ func TestRunsAreDeterministicPerSeed(t *testing.T) {
 		t.Error("two runs of seed 1 differ")
 	}
 	if lines(2) == first {
-		t.Error("seed 2 is like seed 1")
+		t.Error("seeds 1 and 2 produced the same run")
 	}
 }
 
-// TestAssignmentsAreTraced compares the trace with the comments in testdata/ways/raft.go.
+// TestAssignmentsAreTraced compares the trace with the comments in testdata/assignments/raft.go.
 func TestAssignmentsAreTraced(t *testing.T) {
-	file := buildOnce(t, filepath.Join("testdata", "ways"))
+	file := buildOnce(t, filepath.Join("testdata", "assignments"))
 	got, want := map[string]bool{}, map[string]bool{}
-	for _, line := range run(t, file, "TestWays", 1).with("by") {
+	for _, line := range run(t, file, "TestAssignments", 1).linesWith("by") {
 		for part, at := range line["by"].(map[string]interface{}) {
 			got[fmt.Sprint("by ", part, " ", at)] = true
 		}
 		via, _ := line["via"].(map[string]interface{})
 		for part, at := range via {
-			for _, one := range strings.Fields(at.(string)) {
-				got[fmt.Sprint("via ", part, " ", one)] = true
+			for _, item := range strings.Fields(at.(string)) {
+				got[fmt.Sprint("via ", part, " ", item)] = true
 			}
 		}
 	}
-	text, err := os.ReadFile(filepath.Join("testdata", "ways", "raft.go"))
+	text, err := os.ReadFile(filepath.Join("testdata", "assignments", "raft.go"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -175,18 +177,18 @@ func TestAssignmentsAreTraced(t *testing.T) {
 			}
 		}
 	}
-	for one := range want {
-		if !got[one] {
-			t.Errorf("missing: %s", one)
+	for item := range want {
+		if !got[item] {
+			t.Errorf("missing: %s", item)
 		}
 	}
-	for one := range got {
-		if !want[one] && strings.HasPrefix(one, "by") {
-			t.Errorf("wrong: %s", one)
+	for item := range got {
+		if !want[item] && strings.HasPrefix(item, "by") {
+			t.Errorf("unexpected: %s", item)
 		}
 	}
 	if len(want) < 25 {
-		t.Errorf("only %d marks", len(want))
+		t.Errorf("found only %d annotations", len(want))
 	}
 }
 
@@ -211,8 +213,8 @@ func TestOldEditionsAndUnusualPathsBuild(t *testing.T) {
 		{"relative", "2020 (my copy)/src", `"../labrpc"`, `"../locks"`},
 	} {
 		t.Run(edition.name, func(t *testing.T) {
-			into := filepath.Join(t.TempDir(), filepath.FromSlash(edition.folder))
-			copyLab(t, "mutex", into, func(path, text string) string {
+			dest := filepath.Join(t.TempDir(), filepath.FromSlash(edition.folder))
+			copyLab(t, "mutex", dest, func(path, text string) string {
 				text = strings.Replace(text, `"lab/labrpc"`, edition.labrpc, 1)
 				if filepath.Base(path) == "raft.go" {
 					text = strings.Replace(text, "import (", "import ("+edition.others+";", 1)
@@ -226,7 +228,7 @@ func TestOldEditionsAndUnusualPathsBuild(t *testing.T) {
 				return strings.ReplaceAll(text, "\n", "\r\n")
 			})
 			for path, text := range otherPackages {
-				path = filepath.Join(into, filepath.FromSlash(path))
+				path = filepath.Join(dest, filepath.FromSlash(path))
 				if err := os.MkdirAll(filepath.Dir(path), 0777); err != nil {
 					t.Fatal(err)
 				}
@@ -234,9 +236,10 @@ func TestOldEditionsAndUnusualPathsBuild(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			file := buildOnce(t, filepath.Join(into, "mutex"))
-			if starts := len(run(t, file, handTest, 1, "@100=end").with("start")); starts != 5 {
-				t.Errorf("a person has %d servers", starts)
+			file := buildOnce(t, filepath.Join(dest, "mutex"))
+			if starts := len(run(t, file, interactiveTestPattern, 1, "@100=end").
+				linesWith("start")); starts != 5 {
+				t.Errorf("interactive mode started %d servers, want 5", starts)
 			}
 			trace := run(t, file, "TestBasicAgree3B", 1)
 			if !trace.passed {

@@ -19,9 +19,9 @@ type Cmd struct {
 // them.
 type Process struct{ ends []string }
 
-// endArgument is the position of the server's first endpoint in the arguments. It follows the
+// firstEndpointArg is the position of the server's first endpoint in the arguments. It follows the
 // group, the server ID, the number of servers and the tester's endpoint.
-const endArgument = 4
+const firstEndpointArg = 4
 
 func Command(path string, args ...string) *Cmd {
 	return &Cmd{program: path[strings.LastIndexByte(path, '/')+1:], args: args}
@@ -32,7 +32,7 @@ func (c *Cmd) Start() error {
 	for len(rest) > 0 && strings.HasPrefix(rest[0], "-") {
 		rest = rest[1:]
 	}
-	c.Process = &Process{rest[endArgument:]}
+	c.Process = &Process{rest[firstEndpointArg:]}
 	go raftkit.Programs[c.program](c.args)
 	return nil
 }

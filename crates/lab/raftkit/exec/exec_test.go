@@ -19,8 +19,8 @@ func TestKillClosesProcessConnections(t *testing.T) {
 	if err := command.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	if waits(own) || !waits(other) {
-		t.Error("exactly the connections to the process must close")
+	if isOpen(own) || !isOpen(other) {
+		t.Error("Kill should close the process's connections and no others")
 	}
 }
 
@@ -34,7 +34,7 @@ func connect(t *testing.T, address string) net.Conn {
 	return conn
 }
 
-func waits(conn net.Conn) bool {
+func isOpen(conn net.Conn) bool {
 	conn.SetReadDeadline(time.Now())
 	_, err := conn.Read(make([]byte, 1))
 	return errors.Is(err, os.ErrDeadlineExceeded)

@@ -15,7 +15,7 @@ type (
 	Listener = net.Listener
 )
 
-var errNoListener = errors.New("nobody listens")
+var errNoListener = errors.New("connection refused")
 
 var (
 	mutex     sync.Mutex

@@ -20,11 +20,11 @@ func TestPowerFails(t *testing.T) {
 	c := NewTestCluster(3, settings)
 	c.Start() // no Shutdown: after a store panics, clients would still contact stopped stores
 	key := func(client, nth int) []byte { return []byte(fmt.Sprintf("%d %06d", client, nth)) }
-	acknowledged, isOver, ended := make([]int, 3), false, make(chan bool)
+	acknowledged, isDone, ended := make([]int, 3), false, make(chan bool)
 	for client := range acknowledged {
 		client := client
 		go func() {
-			for nth := 1; !isOver; nth++ {
+			for nth := 1; !isDone; nth++ {
 				c.MustPut(key(client, nth), []byte("value"))
 				acknowledged[client] = nth
 			}
@@ -34,21 +34,21 @@ func TestPowerFails(t *testing.T) {
 	for cut := 0; cut < 10; cut++ {
 		time.Sleep(time.Duration(700+raftkit.Random(600)) * time.Millisecond)
 		store := uint64(1 + raftkit.Random(3))
-		raftkit.PowerFails(store)
+		raftkit.CutPower(store)
 		c.StopServer(store)
 		time.Sleep(time.Duration(raftkit.Random(500)) * time.Millisecond)
-		raftkit.PowerReturns(store)
+		raftkit.RestorePower(store)
 		c.StartServer(store)
-		raftkit.StoreAnswers(store)
+		raftkit.MarkStoreUp(store)
 	}
-	isOver = true
+	isDone = true
 	for range acknowledged {
 		<-ended
 	}
 	for client, last := range acknowledged {
 		for nth := 1; nth <= last; nth++ {
 			if got := c.Get(key(client, nth)); string(got) != "value" {
-				t.Fatalf("the acknowledged value of %q is lost after a power failure",
+				t.Fatalf("acknowledged write to %q was lost after a power failure",
 					key(client, nth))
 			}
 		}

@@ -42,15 +42,15 @@ func (m *RWMutex) TryLock() bool { return tryLock(&m.hook, &m.mutex) }
 func (m *RWMutex) Unlock()       { unlock(&m.hook, &m.mutex) }
 
 func (m *RWMutex) RLock() {
-	if !m.hook.Skips() {
+	if !m.hook.ShouldSkip() {
 		m.mutex.RLock()
 	}
 }
 
-func (m *RWMutex) TryRLock() bool { return m.hook.Skips() || m.mutex.TryRLock() }
+func (m *RWMutex) TryRLock() bool { return m.hook.ShouldSkip() || m.mutex.TryRLock() }
 
 func (m *RWMutex) RUnlock() {
-	if !m.hook.Skips() {
+	if !m.hook.ShouldSkip() {
 		m.mutex.RUnlock()
 	}
 }
@@ -63,15 +63,15 @@ func (r *reader) Lock()   { (*RWMutex)(r).RLock() }
 func (r *reader) Unlock() { (*RWMutex)(r).RUnlock() }
 
 func lock(hook *raftkit.MutexHook, mutex Locker) {
-	if !hook.Skips() {
-		raftkit.Shuffle()
+	if !hook.ShouldSkip() {
+		raftkit.MaybeYield()
 		mutex.Lock()
 		hook.Locked()
 	}
 }
 
 func tryLock(hook *raftkit.MutexHook, mutex interface{ TryLock() bool }) bool {
-	if hook.Skips() {
+	if hook.ShouldSkip() {
 		return true
 	}
 	isLocked := mutex.TryLock()
@@ -82,8 +82,8 @@ func tryLock(hook *raftkit.MutexHook, mutex interface{ TryLock() bool }) bool {
 }
 
 func unlock(hook *raftkit.MutexHook, mutex Locker) {
-	if !hook.Skips() {
-		hook.Unlocks()
+	if !hook.ShouldSkip() {
+		hook.BeforeUnlock()
 		hook.IsHeld = false
 		mutex.Unlock()
 	}

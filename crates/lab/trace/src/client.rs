@@ -29,9 +29,9 @@ impl Call {
 
 /// The invocation of a client request.
 #[derive(Debug, Clone, Copy)]
-pub struct Ask<'a> {
+pub struct Invocation<'a> {
     /// The request ID.
-    pub ask: u64,
+    pub id: u64,
     /// The client ID.
     pub client: u32,
     pub call: Call,
@@ -48,9 +48,9 @@ pub struct Ask<'a> {
 
 /// The result of a client request.
 #[derive(Debug, Clone, Copy)]
-pub struct Answer<'a> {
+pub struct Completion<'a> {
     /// The ID of the request.
-    pub ask: u64,
+    pub id: u64,
     /// The value that was read, if any.
     pub text: Text<'a>,
     /// The version of the key. Only in the labs since 2025.
@@ -67,7 +67,7 @@ pub enum Text<'a> {
     /// The value is too long to be traced.
     Unknown,
     /// A traced value, which may share a prefix with the value of an earlier request.
-    Told {
+    Known {
         /// The ID of the earlier request and the length of the shared prefix in bytes.
         after: Option<(u64, u64)>,
         /// The bytes after the shared prefix.

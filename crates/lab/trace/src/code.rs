@@ -32,7 +32,7 @@ impl Code {
 
     /// Returns the location of a whole function, or `None` if the name is empty.
     #[must_use]
-    pub fn of_function(name: &str) -> Option<Self> {
+    pub fn from_function(name: &str) -> Option<Self> {
         (!name.is_empty()).then(|| Self {
             function: name.to_owned(),
             ..Self::default()
@@ -41,7 +41,7 @@ impl Code {
 
     /// The line that called this function, or `self` if no caller is known.
     #[must_use]
-    pub fn decided_by(mut self) -> Self {
+    pub fn into_caller(mut self) -> Self {
         match self.callers.first().and_then(|caller| Self::parse(caller)) {
             Some(caller) => Self {
                 callers: self.callers.split_off(1),
@@ -77,7 +77,7 @@ impl Causes<'_> {
 
     /// The line that was running, if the event records it.
     #[must_use]
-    pub fn place(&self) -> Option<Code> {
+    pub fn location(&self) -> Option<Code> {
         let mut code = Code::parse(self.at)?;
         self.function.clone_into(&mut code.function);
         code.callers = self.callers("at");

@@ -125,7 +125,7 @@ mod tests {
     #[test]
     fn parse_prefix_returns_the_rest_of_the_line() {
         let text = r#"{"id":0, "\u4e2d" : [[1,2]],"s":"q\"}","t":true} and more"#;
-        let (object, rest) = Object::parse_prefix(text).expect("an object");
+        let (object, rest) = Object::parse_prefix(text).expect("valid JSON object");
         assert_eq!(rest, " and more");
         assert_eq!(object.decode(r"\u4e2d"), Some(vec![(1, 2)]));
         assert_eq!((object.text("id"), object.text("s")), ("0", r#"q\"}"#));

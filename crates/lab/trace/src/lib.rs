@@ -1,7 +1,7 @@
 //! The trace format: the JSON lines that the Go kit writes about a student's servers
 //! (`docs/reference/trace-format.md`).
 //!
-//! [`Timed::read`] is the only parser, and [`Line`] lists every event. The order of JSON keys has
+//! [`Timed::parse`] is the only parser, and [`Line`] lists every event. The order of JSON keys has
 //! no meaning. `tests/golden.jsonl` is written by the kit's Go tests and read by this crate's.
 
 mod client;
@@ -13,7 +13,7 @@ mod message;
 mod parse;
 mod state;
 
-pub use self::client::{Answer, Ask, Call, OperationStep, Outcome, Row, Text};
+pub use self::client::{Call, Completion, Invocation, OperationStep, Outcome, Row, Text};
 pub use self::code::{Causes, Code};
 pub use self::line::{
     Applied, Line, Request, Response, ResponseFlaw, Saved, Step, StoreLine, Timed, Unserved,
@@ -24,12 +24,12 @@ pub use self::message::{Fields, Kind, Value};
 pub use self::state::{Disk, Field, FieldNames, Members, ServerState, StateLine, VoteEncoding};
 
 /// Maximum number of TinyKV stores that a trace can distinguish. No lab has that many servers.
-pub const STORES_MAX: u32 = 16;
+pub const MAX_STORES: u32 = 16;
 
 /// The store of a peer. The second peer of a region on store 3 is number 19.
 #[must_use]
 pub const fn store_of(peer: u32) -> u32 {
-    peer % STORES_MAX
+    peer % MAX_STORES
 }
 
 /// The lines of a text, including their line breaks.
@@ -47,7 +47,7 @@ pub fn lines(text: &[u8]) -> impl Iterator<Item = &[u8]> {
 
 /// The events of a run, without the program's output.
 pub fn events(text: &[u8]) -> impl Iterator<Item = Timed<'_>> {
-    lines(text).filter_map(Timed::read)
+    lines(text).filter_map(Timed::parse)
 }
 
 /// Decodes a key or value that the kit wrote in hexadecimal. Invalid digits count as 0.

@@ -2,7 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Answer, Ask, Causes, Code, Disk, FieldNames, Fields, OperationStep, Row, StateLine};
+use crate::{
+    Causes, Code, Completion, Disk, FieldNames, Fields, Invocation, OperationStep, Row, StateLine,
+};
 
 /// An event with its timestamp.
 #[derive(Debug, Clone)]
@@ -89,7 +91,7 @@ pub enum Line<'a> {
     /// A store's Raft worker has stalled.
     WaitingWorker(WaitingWorker<'a>),
     /// The stalled worker of this store has resumed.
-    Moves(u32),
+    WorkerResumed(u32),
     /// No request to a region has succeeded for a while.
     Unserved(Unserved<'a>),
     /// Requests to the region succeed again.
@@ -104,7 +106,7 @@ pub enum Line<'a> {
     },
     /// A leader updates a follower's match index based on the response to a request from an earlier
     /// term.
-    Counted {
+    StaleMatch {
         /// The leader.
         server: u32,
         /// The leader's incarnation.
@@ -113,7 +115,7 @@ pub enum Line<'a> {
         term: u64,
         follower: u32,
         /// The term of the request.
-        of: u64,
+        request_term: u64,
         /// The new match index.
         index: u64,
         /// The code that updated the match index.
@@ -146,9 +148,9 @@ pub enum Line<'a> {
     /// The names of the student's fields in which the kit found the state.
     Kit(FieldNames),
     /// A client starts a request.
-    Ask(Ask<'a>),
+    Invocation(Invocation<'a>),
     /// A client receives the result of a request.
-    Answer(Answer<'a>),
+    Completion(Completion<'a>),
     /// A TinyKV peer sends a request to a peer that does not exist.
     Undeliverable {
         /// The type of the message.
@@ -204,12 +206,12 @@ impl Line<'_> {
 
     /// The line of the test that started or crashed a server, or changed the network.
     #[must_use]
-    pub fn test_code(&self) -> Option<Code> {
+    pub fn test_location(&self) -> Option<Code> {
         match self {
             Self::Start { causes, .. }
             | Self::Crash { causes, .. }
             | Self::Link { causes, .. }
-            | Self::Network { causes, .. } => causes.place(),
+            | Self::Network { causes, .. } => causes.location(),
             _ => None,
         }
     }
@@ -332,24 +334,24 @@ pub struct Request<'a> {
     pub causes: Causes<'a>,
 }
 
-/// A stage in the life cycle of a request.
+/// A stage in the lifecycle of a request.
 #[derive(Debug, Clone)]
 pub enum Step<'a> {
     /// The receiver starts handling the request.
-    There,
+    Delivered,
     /// The response is sent before the receiver has persisted what it acknowledges.
     Unsaved,
     /// The receiver has responded.
-    Answered,
+    Responded,
     /// The message is in flight and will arrive after this many microseconds. Only traced in
     /// interactive mode.
-    Takes(u64),
+    Latency(u64),
     /// The user delays the message by this many microseconds.
-    Later(u64),
+    Delayed(u64),
     /// The user holds (`true`) or releases (`false`) the message.
     Held(bool),
     /// The sender has received the response.
-    Back(Fields<'a>),
+    Returned(Fields<'a>),
     /// The request or its response is lost.
     Lost,
 }

@@ -24,7 +24,7 @@ pub struct TermSpan {
     pub term: u64,
     /// Whether the term is known to start at `from`, because the previous entry has a different
     /// term.
-    pub is_whole: bool,
+    pub starts_term: bool,
 }
 
 impl Log {
@@ -35,7 +35,7 @@ impl Log {
     }
 
     /// Clears `terms` if the indexes are out of order or out of range.
-    pub fn check(&mut self) {
+    pub fn clear_if_invalid(&mut self) {
         let is_ordered = self.terms.windows(2).all(|pair| pair[0].0 < pair[1].0);
         let has_next = self.last < u64::MAX;
         if !is_ordered || !has_next || self.terms.last().is_some_and(|(from, _)| *from > self.last)
@@ -51,20 +51,20 @@ impl Log {
     }
 
     /// The spans of comparable entries up to and including index `to`.
-    pub fn runs(&self, to: u64) -> impl DoubleEndedIterator<Item = TermSpan> + '_ {
+    pub fn spans(&self, to: u64) -> impl DoubleEndedIterator<Item = TermSpan> + '_ {
         let (first, to) = (self.first(), to.min(self.last));
-        let run = move |(nth, (from, term)): (usize, &(u64, u64))| {
+        let span = move |(nth, (from, term)): (usize, &(u64, u64))| {
             let next = self.terms.get(nth + 1).map(|(next, _)| next - 1);
-            let is_before_real = nth > 0 && self.terms[nth - 1].1 > 0;
-            let run = TermSpan {
+            let follows_real_entry = nth > 0 && self.terms[nth - 1].1 > 0;
+            let span = TermSpan {
                 from: (*from).max(first + 1),
                 to: next.unwrap_or(self.last).min(to),
                 term: *term,
-                is_whole: *from > first + 1 && is_before_real,
+                starts_term: *from > first + 1 && follows_real_entry,
             };
-            (run.from <= run.to && run.term > 0).then_some(run)
+            (span.from <= span.to && span.term > 0).then_some(span)
         };
-        self.terms.iter().enumerate().filter_map(run)
+        self.terms.iter().enumerate().filter_map(span)
     }
 
     /// The first index, the last index and the term of each span, including placeholders.
@@ -95,16 +95,21 @@ impl Log {
 
     /// The first index at which the two logs have entries with different terms.
     #[must_use]
-    pub fn conflict(&self, other: &Self) -> Option<u64> {
+    pub fn first_conflict(&self, other: &Self) -> Option<u64> {
         let first = self.first().max(other.first()) + 1;
         let differs = |index: &u64| {
             let terms = (self.term(*index), other.term(*index));
-            *index >= first && matches!(terms, (Some(own), Some(others)) if own != others)
+            *index >= first && matches!(terms, (Some(ours), Some(theirs)) if ours != theirs)
         };
         // The logs can only start to differ where one of them starts a new term.
-        let begins = |log: &Self| log.terms.iter().map(|(from, _)| *from).find(&differs);
-        let places = [Some(first).filter(&differs), begins(self), begins(other)];
-        places.into_iter().flatten().min()
+        let first_differing_start =
+            |log: &Self| log.terms.iter().map(|(from, _)| *from).find(&differs);
+        let candidates = [
+            Some(first).filter(&differs),
+            first_differing_start(self),
+            first_differing_start(other),
+        ];
+        candidates.into_iter().flatten().min()
     }
 }
 
@@ -115,7 +120,7 @@ mod tests {
     fn log(terms: &[(u64, u64)], last: u64) -> Log {
         let terms = terms.to_vec();
         let mut log = Log { terms, last };
-        log.check();
+        log.clear_if_invalid();
         log
     }
 
@@ -134,36 +139,42 @@ mod tests {
             log.reported_spans()
                 .eq([(100, 100, 0), (101, 103, 5), (104, 104, 7)])
         );
-        let runs: Vec<TermSpan> = log.runs(u64::MAX).collect();
-        let run = |from, to, term, is_whole| TermSpan {
+        let spans: Vec<TermSpan> = log.spans(u64::MAX).collect();
+        let span = |from, to, term, starts_term| TermSpan {
             from,
             to,
             term,
-            is_whole,
+            starts_term,
         };
-        assert_eq!(runs, [run(101, 103, 5, false), run(104, 104, 7, true)]);
-        assert_eq!(log.runs(102).collect::<Vec<_>>(), [run(101, 102, 5, false)]);
-        assert_eq!(log.runs(100).count(), 0);
+        assert_eq!(spans, [span(101, 103, 5, false), span(104, 104, 7, true)]);
+        assert_eq!(
+            log.spans(102).collect::<Vec<_>>(),
+            [span(101, 102, 5, false)]
+        );
+        assert_eq!(log.spans(100).count(), 0);
     }
 
     #[test]
     fn same_term_placeholder_hides_term_start() {
         let log = log(&[(10, 5), (14, 7)], 20);
-        let first = log.runs(u64::MAX).next().expect("a run");
-        assert_eq!((first.from, first.to, first.is_whole), (11, 13, false));
+        let first = log.spans(u64::MAX).next().expect("log should have a span");
+        assert_eq!((first.from, first.to, first.starts_term), (11, 13, false));
     }
 
     #[test]
     fn conflict_returns_first_index_with_different_terms() {
         let one = log(&[(0, 0), (1, 1), (4, 2)], 6);
-        assert_eq!(one.conflict(&log(&[(0, 0), (1, 1), (5, 3)], 5)), Some(4));
-        assert_eq!(one.conflict(&log(&[(0, 0), (1, 1)], 3)), None);
-        assert_eq!(one.conflict(&log(&[(4, 9), (5, 2)], 9)), None);
-        assert_eq!(one.conflict(&log(&[(4, 9)], 9)), Some(5));
+        assert_eq!(
+            one.first_conflict(&log(&[(0, 0), (1, 1), (5, 3)], 5)),
+            Some(4)
+        );
+        assert_eq!(one.first_conflict(&log(&[(0, 0), (1, 1)], 3)), None);
+        assert_eq!(one.first_conflict(&log(&[(4, 9), (5, 2)], 9)), None);
+        assert_eq!(one.first_conflict(&log(&[(4, 9)], 9)), Some(5));
     }
 
     #[test]
-    fn check_clears_invalid_logs() {
+    fn invalid_logs_are_cleared() {
         assert!(!log(&[(0, 0), (7, 1)], 3).is_known());
         assert!(!log(&[(0, 0), (7, 1), (7, 2)], 9).is_known());
         assert!(!log(&[(u64::MAX, 1)], u64::MAX).is_known());

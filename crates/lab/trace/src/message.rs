@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use crate::json::Raw;
 
 /// Maximum nesting depth of the structs that are flattened.
-const DEPTH_MAX: u8 = 3;
+const MAX_DEPTH: u8 = 3;
 
 /// The fields of a request or response, under the student's names.
 #[derive(Debug, Clone, Default)]
@@ -50,16 +50,16 @@ pub enum Kind {
 impl Kind {
     /// Infers the type from the name of the RPC method.
     #[must_use]
-    pub fn of(call: &str) -> Self {
+    pub fn from_method(call: &str) -> Self {
         // Fast path: nearly all requests have this name, and the substring search is slow.
         if call == "AppendEntries" {
             return Self::Append;
         }
-        let has = |word| contains(call, word);
+        let has = |word| contains_ignore_case(call, word);
         // Some solutions send the response as a separate request.
-        let is_answer = ["reply", "resp", "ack", "result"].into_iter().any(has);
+        let is_response = ["reply", "resp", "ack", "result"].into_iter().any(has);
         match () {
-            () if is_answer || has("pre") && has("vote") => Self::Other,
+            () if is_response || has("pre") && has("vote") => Self::Other,
             () if has("vote") || has("election") => Self::Vote,
             () if has("append") || has("heartbeat") => Self::Append,
             () if has("snap") => Self::Snapshot,
@@ -69,19 +69,19 @@ impl Kind {
 }
 
 /// Whether `name` contains `word`, ignoring ASCII case.
-fn contains(name: &str, word: &str) -> bool {
+fn contains_ignore_case(name: &str, word: &str) -> bool {
     let is_word = |part: &[u8]| part.eq_ignore_ascii_case(word.as_bytes());
     name.as_bytes().windows(word.len()).any(is_word)
 }
 
 /// Whether an integer field with this name holds a server ID, like `VotedFor` or `VoterId`.
-fn names_server(name: &str) -> bool {
+fn is_server_id_field(name: &str) -> bool {
     let words = ["for", "to", "id", "voter", "from"];
-    words.iter().any(|word| contains(name, word))
+    words.iter().any(|word| contains_ignore_case(name, word))
 }
 
 impl<'a> Fields<'a> {
-    pub(crate) fn of(message: Option<Raw<'a>>) -> Self {
+    pub(crate) fn from_json(message: Option<Raw<'a>>) -> Self {
         let mut fields = Self::default();
         if let Some(message) = message {
             fields.flatten(message, 0);
@@ -90,7 +90,7 @@ impl<'a> Fields<'a> {
     }
 
     fn flatten(&mut self, message: Raw<'a>, depth: u8) {
-        let Some(object) = message.object().filter(|_| depth <= DEPTH_MAX) else {
+        let Some(object) = message.object().filter(|_| depth <= MAX_DEPTH) else {
             return;
         };
         for (name, raw) in object.iter() {
@@ -126,35 +126,38 @@ impl<'a> Fields<'a> {
     /// precedence, because a nested struct may describe the sender's last entry.
     #[must_use]
     pub fn term(&self) -> Option<u64> {
-        self.term_within(0).or_else(|| self.term_within(DEPTH_MAX))
+        self.term_within_depth(0)
+            .or_else(|| self.term_within_depth(MAX_DEPTH))
     }
 
-    fn term_within(&self, depth: u8) -> Option<u64> {
-        const OTHERS: [&str; 10] = [
+    fn term_within_depth(&self, depth: u8) -> Option<u64> {
+        const EXCLUDED_WORDS: [&str; 10] = [
             "last", "prev", "log", "entr", "incl", "snap", "conf", "xterm", "first", "match",
         ];
         let term = self.only_number(|leaf| {
-            let has = |word| contains(leaf.name, word);
-            leaf.depth <= depth && has("term") && !OTHERS.into_iter().any(has)
+            let has = |word| contains_ignore_case(leaf.name, word);
+            leaf.depth <= depth && has("term") && !EXCLUDED_WORDS.into_iter().any(has)
         });
         term?.try_into().ok()
     }
 
     /// The index that precedes the request's entries, or `None` unless exactly one field matches.
     #[must_use]
-    pub fn previous(&self) -> Option<i64> {
-        self.index("prev")
+    pub fn prev_log_index(&self) -> Option<i64> {
+        self.only_index("prev")
     }
 
     /// The candidate's last log index, or `None` unless exactly one field matches.
     #[must_use]
-    pub fn last(&self) -> Option<u64> {
-        u64::try_from(self.index("last")?).ok()
+    pub fn last_log_index(&self) -> Option<u64> {
+        u64::try_from(self.only_index("last")?).ok()
     }
 
     /// The only non-term integer field whose name contains `word`.
-    fn index(&self, word: &str) -> Option<i64> {
-        self.only_number(|leaf| contains(leaf.name, word) && !contains(leaf.name, "term"))
+    fn only_index(&self, word: &str) -> Option<i64> {
+        self.only_number(|leaf| {
+            contains_ignore_case(leaf.name, word) && !contains_ignore_case(leaf.name, "term")
+        })
     }
 
     /// The request's entries, as pairs of count and term.
@@ -178,29 +181,35 @@ impl<'a> Fields<'a> {
     #[must_use]
     pub fn is_pre_vote(&self) -> bool {
         self.iter()
-            .any(|(name, value)| *value == Value::Flag(true) && contains(name, "pre"))
+            .any(|(name, value)| *value == Value::Flag(true) && contains_ignore_case(name, "pre"))
     }
 
     /// Whether a response grants the vote or reports success, or `None` if that is ambiguous.
     #[must_use]
     pub fn is_success(&self, kind: Kind) -> Option<bool> {
-        const NO: [&str; 5] = ["reject", "refuse", "denied", "fail", "conflict"];
+        const NEGATIVE_WORDS: [&str; 5] = ["reject", "refuse", "denied", "fail", "conflict"];
         let words: &[&str] = match kind {
             Kind::Vote => &["grant", "vote"],
             _ => &["succ", "ok", "accept"],
         };
-        let (mut named, mut all, mut is_clear) = (Vec::new(), Vec::new(), true);
+        let (mut named, mut all, mut is_unambiguous) = (Vec::new(), Vec::new(), true);
         for (name, value) in self.iter() {
-            let is_named = words.iter().any(|word| contains(name, word));
+            let is_named = words.iter().any(|word| contains_ignore_case(name, word));
             match *value {
                 // These flags have inverted meaning.
-                Value::Flag(_) if NO.iter().any(|word| contains(name, word)) => is_clear = false,
+                Value::Flag(_)
+                    if NEGATIVE_WORDS
+                        .iter()
+                        .any(|word| contains_ignore_case(name, word)) =>
+                {
+                    is_unambiguous = false
+                }
                 Value::Flag(flag) => {
                     all.push(flag);
                     named.extend(is_named.then_some(flag));
                 }
                 // Some solutions use 1 for true.
-                Value::Number(number @ 0..=1) if is_named && !names_server(name) => {
+                Value::Number(number @ 0..=1) if is_named && !is_server_id_field(name) => {
                     named.push(number == 1);
                 }
                 _ => {}
@@ -208,7 +217,7 @@ impl<'a> Fields<'a> {
         }
         match (named.as_slice(), all.as_slice()) {
             ([flag], _) => Some(*flag),
-            ([], [flag]) if is_clear => Some(*flag),
+            ([], [flag]) if is_unambiguous => Some(*flag),
             _ => None,
         }
     }
@@ -218,8 +227,8 @@ impl<'a> Fields<'a> {
 mod tests {
     use super::*;
 
-    fn fields(text: &str) -> Fields<'_> {
-        Fields::of(Some(Raw(text)))
+    fn parse_fields(text: &str) -> Fields<'_> {
+        Fields::from_json(Some(Raw(text)))
     }
 
     #[test]
@@ -227,38 +236,47 @@ mod tests {
         let append = r#"{"Term":3,"LeaderId":0,"PrevLogIndex":7,"PrevLogTerm":2,
             "Entries":[[2,3]],"LeaderCommit":6}"#
             .replace("\n            ", "");
-        let append = fields(&append);
+        let append = parse_fields(&append);
         assert_eq!(append.term(), Some(3));
-        assert_eq!(append.previous(), Some(7));
+        assert_eq!(append.prev_log_index(), Some(7));
         assert_eq!(append.entries(), [(2, 3)]);
-        assert_eq!(fields(r#"{"CandidateTerm":3,"VoterTerm":4}"#).term(), None);
-        let nested = fields(r#"{"Args":{"CurTerm":5,"LastLogTerm":4},"Id":-1}"#);
+        assert_eq!(
+            parse_fields(r#"{"CandidateTerm":3,"VoterTerm":4}"#).term(),
+            None
+        );
+        let nested = parse_fields(r#"{"Args":{"CurTerm":5,"LastLogTerm":4},"Id":-1}"#);
         assert_eq!(nested.term(), Some(5));
-        let both = fields(r#"{"Term":28,"Latest":{"Index":49,"Term":21}}"#);
+        let both = parse_fields(r#"{"Term":28,"Latest":{"Index":49,"Term":21}}"#);
         assert_eq!(both.term(), Some(28));
     }
 
     #[test]
-    fn says_yes_requires_unambiguous_flag() {
-        let yes = |text, kind| fields(text).is_success(kind);
+    fn is_success_requires_unambiguous_flag() {
+        let is_success = |text, kind| parse_fields(text).is_success(kind);
         let vote = r#"{"Term":3,"VoteGranted":true}"#;
-        assert_eq!(yes(vote, Kind::Vote), Some(true));
-        assert_eq!(yes(r#"{"Term":3,"X":false}"#, Kind::Vote), Some(false));
-        assert_eq!(yes(r#"{"A":true,"B":false}"#, Kind::Vote), None);
-        assert_eq!(yes(r#"{"Term":3,"Reject":false}"#, Kind::Vote), None);
+        assert_eq!(is_success(vote, Kind::Vote), Some(true));
+        assert_eq!(
+            is_success(r#"{"Term":3,"X":false}"#, Kind::Vote),
+            Some(false)
+        );
+        assert_eq!(is_success(r#"{"A":true,"B":false}"#, Kind::Vote), None);
+        assert_eq!(is_success(r#"{"Term":3,"Reject":false}"#, Kind::Vote), None);
         let append = r#"{"Success":false,"Conflict":true}"#;
-        assert_eq!(yes(append, Kind::Append), Some(false));
-        assert_eq!(yes(r#"{"Term":3}"#, Kind::Append), None);
-        assert_eq!(yes(r#"{"Term":1,"Success":1}"#, Kind::Append), Some(true));
-        assert_eq!(yes(r#"{"Term":9,"VotedTo":1}"#, Kind::Vote), None);
+        assert_eq!(is_success(append, Kind::Append), Some(false));
+        assert_eq!(is_success(r#"{"Term":3}"#, Kind::Append), None);
+        assert_eq!(
+            is_success(r#"{"Term":1,"Success":1}"#, Kind::Append),
+            Some(true)
+        );
+        assert_eq!(is_success(r#"{"Term":9,"VotedTo":1}"#, Kind::Vote), None);
     }
 
     #[test]
     fn kind_is_inferred_from_method_name() {
-        assert_eq!(Kind::of("RequestVote"), Kind::Vote);
-        assert_eq!(Kind::of("PreVote"), Kind::Other);
-        assert_eq!(Kind::of("RequestVoteReply"), Kind::Other);
-        assert_eq!(Kind::of("HeartBeat"), Kind::Append);
-        assert_eq!(Kind::of("InstallSnapshot"), Kind::Snapshot);
+        assert_eq!(Kind::from_method("RequestVote"), Kind::Vote);
+        assert_eq!(Kind::from_method("PreVote"), Kind::Other);
+        assert_eq!(Kind::from_method("RequestVoteReply"), Kind::Other);
+        assert_eq!(Kind::from_method("HeartBeat"), Kind::Append);
+        assert_eq!(Kind::from_method("InstallSnapshot"), Kind::Snapshot);
     }
 }

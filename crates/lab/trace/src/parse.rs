@@ -2,7 +2,7 @@
 
 use crate::json::{Object, Raw};
 use crate::{
-    Answer, Applied, Ask, Causes, Disk, Field, FieldNames, Fields, Line, Log, Members,
+    Applied, Causes, Completion, Disk, Field, FieldNames, Fields, Invocation, Line, Log, Members,
     OperationStep, Request, Response, ResponseFlaw, Saved, ServerState, StateLine, Step, StoreLine,
     Text, Timed, Unserved, WaitingWorker,
 };
@@ -14,14 +14,14 @@ impl<'a> Timed<'a> {
     /// An invalid optional field is treated as missing. An invalid required field makes the event
     /// [`Line::Unknown`].
     #[must_use]
-    pub fn read(text: &'a [u8]) -> Option<Self> {
+    pub fn parse(text: &'a [u8]) -> Option<Self> {
         if !text.starts_with(b"{") {
             return None;
         }
         let (fields, _) = Object::parse_prefix(str::from_utf8(text).ok()?)?;
         let line = fields
             .iter()
-            .find_map(|(key, tag)| event(key, tag, &fields));
+            .find_map(|(key, tag)| parse_event(key, tag, &fields));
         Some(Self {
             us: fields.get("us")?,
             group: fields.get("group").unwrap_or(0),
@@ -31,11 +31,11 @@ impl<'a> Timed<'a> {
 }
 
 /// Each kind of event has one key that no other kind uses. `tag` is the value of that key.
-fn event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line<'a>> {
+fn parse_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line<'a>> {
     Some(match key {
         "us" | "group" => return None,
-        "rpc" => rpc(tag.scalar()?, fields)?,
-        "id" => Line::State(state(tag.scalar()?, fields)?),
+        "rpc" => parse_rpc(tag.scalar()?, fields)?,
+        "id" => Line::State(parse_state(tag.scalar()?, fields)?),
         "saved" => Line::Saved {
             server: tag.scalar()?,
             incarnation: fields.get("life")?,
@@ -54,51 +54,54 @@ fn event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line<'a>> {
         "apply" => Line::Applied {
             server: tag.scalar()?,
             incarnation: fields.get("life")?,
-            message: applied(&fields.raw("is")?.object()?),
+            message: parse_apply_msg(&fields.raw("is")?.object()?),
         },
         "snapshot" => Line::Snapshot {
             server: fields.get("by")?,
             index: tag.scalar()?,
         },
-        "counted" => Line::Counted {
+        "counted" => Line::StaleMatch {
             server: fields.get("by")?,
             incarnation: fields.get("life")?,
             term: fields.get("term")?,
             follower: tag.scalar()?,
-            of: fields.get("of")?,
+            request_term: fields.get("of")?,
             index: fields.get("match")?,
-            causes: causes(fields),
+            causes: parse_causes(fields),
         },
         "timer" => Line::Timer {
             server: tag.scalar()?,
             incarnation: fields.get("life")?,
-            causes: causes(fields),
+            causes: parse_causes(fields),
         },
         "holds" => Line::LockHeld {
             goroutine: fields.get("goroutine")?,
-            causes: causes(fields),
+            causes: parse_causes(fields),
         },
         "shift" => Line::Shift {
             by: tag.scalar()?,
             has_snapshot: fields.get::<u64>("snapshots")? > 0,
         },
-        "kit" => Line::Kit(field_names(&tag.object()?)),
-        _ => return tester_event(key, tag, fields).or_else(|| tinykv_event(key, tag, fields)),
+        "kit" => Line::Kit(parse_field_names(&tag.object()?)),
+        _ => {
+            return parse_tester_event(key, tag, fields)
+                .or_else(|| parse_tinykv_event(key, tag, fields));
+        }
     })
 }
 
-fn tester_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line<'a>> {
+fn parse_tester_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line<'a>> {
     Some(match key {
         "start" => Line::Start {
             server: tag.scalar()?,
             incarnation: fields.get("life")?,
             size: fields.get("of")?,
-            causes: causes(fields),
+            causes: parse_causes(fields),
         },
         "kill" => Line::Crash {
             server: tag.scalar()?,
             incarnation: fields.get("life")?,
-            causes: causes(fields),
+            causes: parse_causes(fields),
         },
         "link" => {
             let (from, to) = tag.decode()?;
@@ -106,26 +109,26 @@ fn tester_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line
                 from,
                 to,
                 is_up: fields.get("up")?,
-                causes: causes(fields),
+                causes: parse_causes(fields),
             }
         }
         "net" => Line::Network {
             setting: tag.text()?,
             is_on: fields.get("on")?,
-            causes: causes(fields),
+            causes: parse_causes(fields),
         },
-        "ask" => Line::Ask(Ask {
-            ask: tag.scalar()?,
+        "ask" => Line::Invocation(Invocation {
+            id: tag.scalar()?,
             client: fields.get("client")?,
             call: fields.decode("call")?,
             key: fields.text("key").as_bytes(),
-            text: value(fields)?,
+            text: parse_value(fields)?,
             version: fields.get("version"),
-            causes: causes(fields),
+            causes: parse_causes(fields),
         }),
-        "answer" => Line::Answer(Answer {
-            ask: tag.scalar()?,
-            text: value(fields)?,
+        "answer" => Line::Completion(Completion {
+            id: tag.scalar()?,
+            text: parse_value(fields)?,
             version: fields.get("version"),
             error: fields.text("error"),
         }),
@@ -133,12 +136,12 @@ fn tester_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line
     })
 }
 
-fn tinykv_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line<'a>> {
+fn parse_tinykv_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line<'a>> {
     Some(match key {
         "region" | "wrote" => Line::Store(StoreLine {
             server: tag.scalar()?,
-            saved: saved(key, fields)?,
-            causes: causes(fields),
+            saved: parse_saved(key, fields)?,
+            causes: parse_causes(fields),
         }),
         "responds" => Line::Response(Response {
             server: tag.scalar()?,
@@ -150,16 +153,16 @@ fn tinykv_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line
                 _ => None,
             },
             ago: fields.get("ago").unwrap_or(0),
-            causes: causes(fields),
+            causes: parse_causes(fields),
         }),
         "still" => Line::WaitingWorker(WaitingWorker {
             store: tag.scalar()?,
             since: fields.get("since")?,
             state: fields.text("state"),
             calls: fields.text("calls"),
-            causes: causes(fields),
+            causes: parse_causes(fields),
         }),
-        "moves" => Line::Moves(tag.scalar()?),
+        "moves" => Line::WorkerResumed(tag.scalar()?),
         "unserved" => Line::Unserved(Unserved {
             store: tag.scalar()?,
             since: fields.get("since")?,
@@ -180,13 +183,13 @@ fn tinykv_event<'a>(key: &str, tag: Raw<'a>, fields: &Object<'a>) -> Option<Line
         },
         "operation" => Line::Operation {
             number: tag.scalar()?,
-            step: operation_step(fields)?,
+            step: parse_operation_step(fields)?,
         },
         _ => return None,
     })
 }
 
-fn causes<'a>(fields: &Object<'a>) -> Causes<'a> {
+fn parse_causes<'a>(fields: &Object<'a>) -> Causes<'a> {
     Causes {
         at: fields.text("at"),
         function: fields.text("in"),
@@ -195,7 +198,7 @@ fn causes<'a>(fields: &Object<'a>) -> Causes<'a> {
     }
 }
 
-fn state<'a>(server: u32, fields: &Object<'a>) -> Option<StateLine<'a>> {
+fn parse_state<'a>(server: u32, fields: &Object<'a>) -> Option<StateLine<'a>> {
     // If the kit miscounts, indexes can be negative. The other fields are still valid.
     let terms = fields.raw("log").map_or(Some(Vec::new()), Raw::decode);
     let members: Option<Vec<u64>> = fields.decode("peers");
@@ -212,13 +215,13 @@ fn state<'a>(server: u32, fields: &Object<'a>) -> Option<StateLine<'a>> {
             applied: fields.get("applied"),
             last: log.as_ref().map(|log| log.last),
             log: log.unwrap_or_default(),
-            members: members.as_deref().map(Members::of),
+            members: members.as_deref().map(Members::from_ids),
         },
-        causes: causes(fields),
+        causes: parse_causes(fields),
     })
 }
 
-fn rpc<'a>(rpc: u64, fields: &Object<'a>) -> Option<Line<'a>> {
+fn parse_rpc<'a>(rpc: u64, fields: &Object<'a>) -> Option<Line<'a>> {
     if let Some(call) = fields.raw("call") {
         let call = call.text()?;
         let Some(to) = fields.get("to") else {
@@ -229,28 +232,28 @@ fn rpc<'a>(rpc: u64, fields: &Object<'a>) -> Option<Line<'a>> {
             from: fields.get("from")?,
             to,
             call,
-            fields: Fields::of(fields.raw("args")),
-            causes: causes(fields),
+            fields: Fields::from_json(fields.raw("args")),
+            causes: parse_causes(fields),
         }));
     }
     let step = match fields.text("is") {
-        "there" => Step::There,
-        "answered" => Step::Answered,
-        "back" => Step::Back(Fields::of(fields.raw("reply"))),
+        "there" => Step::Delivered,
+        "answered" => Step::Responded,
+        "back" => Step::Returned(Fields::from_json(fields.raw("reply"))),
         "lost" => Step::Lost,
         "unsaved" => Step::Unsaved,
         "held" => Step::Held(true),
         "released" => Step::Held(false),
         _ => match fields.get("takes") {
-            Some(us) => Step::Takes(us),
-            None => Step::Later(fields.get("later")?),
+            Some(us) => Step::Latency(us),
+            None => Step::Delayed(fields.get("later")?),
         },
     };
     Some(Line::Progress { rpc, step })
 }
 
 /// Interprets an `ApplyMsg` of any edition of the lab.
-fn applied(message: &Object<'_>) -> Applied {
+fn parse_apply_msg(message: &Object<'_>) -> Applied {
     if message.get("SnapshotValid") == Some(true) {
         let index = message.get("SnapshotIndex");
         return Applied::Snapshot { index };
@@ -267,7 +270,7 @@ fn applied(message: &Object<'_>) -> Applied {
     Applied::Command { index, hash }
 }
 
-fn field_names(kit: &Object<'_>) -> FieldNames {
+fn parse_field_names(kit: &Object<'_>) -> FieldNames {
     let keys = [
         (Field::Term, "term"),
         (Field::Vote, "vote"),
@@ -280,18 +283,18 @@ fn field_names(kit: &Object<'_>) -> FieldNames {
     FieldNames(keys.into_iter().filter_map(name).collect())
 }
 
-fn value<'a>(fields: &Object<'a>) -> Option<Text<'a>> {
+fn parse_value<'a>(fields: &Object<'a>) -> Option<Text<'a>> {
     Some(match fields.raw("value") {
         None => Text::Absent,
         Some(value) if value.source() == "null" => Text::Unknown,
-        Some(value) => Text::Told {
+        Some(value) => Text::Known {
             after: fields.raw("after").map_or(Some(None), Raw::decode)?,
             rest: value.text()?.as_bytes(),
         },
     })
 }
 
-fn saved<'a>(key: &str, fields: &Object<'a>) -> Option<Saved<'a>> {
+fn parse_saved<'a>(key: &str, fields: &Object<'a>) -> Option<Saved<'a>> {
     Some(match key {
         "wrote" => Saved::Applied {
             index: fields.get("index"),
@@ -312,7 +315,7 @@ fn saved<'a>(key: &str, fields: &Object<'a>) -> Option<Saved<'a>> {
     })
 }
 
-fn operation_step<'a>(fields: &Object<'a>) -> Option<OperationStep<'a>> {
+fn parse_operation_step<'a>(fields: &Object<'a>) -> Option<OperationStep<'a>> {
     Some(match (fields.raw("order"), fields.get("sent")) {
         (Some(order), _) => OperationStep::Begin(order.text()?),
         (_, Some(store)) => OperationStep::Sent(store),

@@ -71,7 +71,7 @@ impl ServerState {
     }
 
     /// Marks the log as unknown.
-    pub fn forget_log(&mut self) {
+    pub fn clear_log(&mut self) {
         (self.last, self.log) = (None, Log::default());
     }
 }
@@ -139,7 +139,7 @@ pub struct Members {
 impl Members {
     /// Collects member numbers. 0 stands for a member without a number.
     #[must_use]
-    pub fn of(numbers: &[u64]) -> Self {
+    pub fn from_ids(numbers: &[u64]) -> Self {
         let known = numbers.iter().filter(|number| (1..64).contains(*number));
         Self {
             count: numbers.len(),
@@ -149,7 +149,7 @@ impl Members {
 
     /// Whether a server is known to be a member.
     #[must_use]
-    pub const fn has(self, id: usize) -> bool {
+    pub const fn contains(self, id: usize) -> bool {
         id < 64 && self.known & 1 << id != 0
     }
 }
@@ -169,11 +169,11 @@ pub enum Field {
     Applied,
     Log,
     /// A truncation of the log.
-    Cut,
+    Truncate,
     /// A vote that was cleared within its term before the next vote was cast.
     Clear,
     /// A decrease of the applied index before it increased again.
-    Back,
+    Rewind,
 }
 
 impl Field {
@@ -185,9 +185,9 @@ impl Field {
             Self::Commit => "commit",
             Self::Applied => "applied",
             Self::Log => "log",
-            Self::Cut => "cut",
+            Self::Truncate => "cut",
             Self::Clear => "clear",
-            Self::Back => "back",
+            Self::Rewind => "back",
         }
     }
 }
@@ -200,7 +200,7 @@ impl FieldNames {
     /// The student's name for a field, or `None` if the kit did not find the field.
     #[must_use]
     pub fn get(&self, field: Field) -> Option<&str> {
-        Some(&self.0.iter().find(|(one, _)| *one == field)?.1)
+        Some(&self.0.iter().find(|(known, _)| *known == field)?.1)
     }
 
     /// The student's name for a field, or else its name in the trace.
@@ -214,11 +214,11 @@ impl FieldNames {
 mod tests {
     use crate::{Line, ServerState, Timed};
 
-    fn state(fields: &str) -> ServerState {
+    fn parse_state(fields: &str) -> ServerState {
         let text = format!(r#"{{"us":1,"id":0,"life":1,{fields}}}"#);
-        match Timed::read(text.as_bytes()).map(|timed| timed.line) {
+        match Timed::parse(text.as_bytes()).map(|timed| timed.line) {
             Some(Line::State(line)) => line.state,
-            other => panic!("not a state: {other:?}"),
+            other => panic!("expected a state event, got {other:?}"),
         }
     }
 
@@ -226,17 +226,17 @@ mod tests {
 
     #[test]
     fn update_keeps_last_known_indexes_and_log() {
-        let mut known = state(LEADER);
-        known.update(state(r#""term":3"#));
+        let mut known = parse_state(LEADER);
+        known.update(parse_state(r#""term":3"#));
         assert_eq!((known.term, known.vote, known.leads), (3, None, None));
         assert_eq!((known.commit, known.log.term(4)), (Some(3), Some(2)));
-        known.update(state(r#""term":3,"last":0"#));
+        known.update(parse_state(r#""term":3,"last":0"#));
         assert_eq!((known.last, known.log.term(4)), (Some(0), None));
     }
 
     #[test]
     fn restart_keeps_only_persistent_state() {
-        let mut known = state(LEADER);
+        let mut known = parse_state(LEADER);
         known.restart();
         assert_eq!((known.term, known.vote, known.last), (2, Some(0), Some(4)));
         assert_eq!((known.leads, known.commit), (None, None));

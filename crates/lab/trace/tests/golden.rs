@@ -2,20 +2,20 @@
 
 use trace::json::Object;
 use trace::{
-    Answer, Applied, Ask, Call, Disk, Field, Line, Members, Response, ResponseFlaw, Saved, Step,
-    StoreLine, Text, Timed, Unserved,
+    Applied, Call, Completion, Disk, Field, Invocation, Line, Members, Response, ResponseFlaw,
+    Saved, Step, StoreLine, Text, Timed, Unserved,
 };
 
 const GOLDEN: &str = include_str!("golden.jsonl");
 
-fn read(text: &str) -> Line<'_> {
-    Timed::read(text.as_bytes()).expect(text).line
+fn parse_line(text: &str) -> Line<'_> {
+    Timed::parse(text.as_bytes()).expect(text).line
 }
 
 /// Asserts that some line of the golden file matches each pattern.
 macro_rules! assert_events {
     ($($pattern:pat $(if $guard:expr)?,)*) => {$(
-        let found = GOLDEN.lines().any(|text| matches!(read(text), $pattern $(if $guard)?));
+        let found = GOLDEN.lines().any(|text| matches!(parse_line(text), $pattern $(if $guard)?));
         assert!(found, "no event matches {}", stringify!($pattern));
     )*};
 }
@@ -23,7 +23,7 @@ macro_rules! assert_events {
 #[test]
 fn every_event_is_known() {
     for text in GOLDEN.lines() {
-        assert!(!matches!(read(text), Line::Unknown), "{text}");
+        assert!(!matches!(parse_line(text), Line::Unknown), "{text}");
     }
 }
 
@@ -34,7 +34,7 @@ fn key_order_is_ignored() {
         let field =
             |(key, value): (_, trace::json::Raw<'_>)| format!("\"{key}\": {}", value.source());
         let mut fields: Vec<_> = object.iter().map(field).collect();
-        let parsed = |text: &str| format!("{:?}", Timed::read(text.as_bytes()));
+        let parsed = |text: &str| format!("{:?}", Timed::parse(text.as_bytes()));
         for _ in 0..fields.len() {
             fields.rotate_left(1);
             assert_eq!(parsed(&format!("{{{}}}", fields.join(", "))), parsed(text));
@@ -51,12 +51,12 @@ fn parses_server_events() {
         Line::State(line) if (line.commit, line.applied) == (Some(1), Some(1)),
         Line::State(line) if line.known_log().is_some_and(|log| log.last == 1)
             && line.log.terms == [(1, 3)],
-        Line::State(state) if state.causes.place().is_some_and(|code| code.function == "run"),
+        Line::State(state) if state.causes.location().is_some_and(|code| code.function == "run"),
         Line::Saved { disk: Disk { term: 3, vote: Some(0), last: Some((1, 3)) }, .. },
         Line::Command { server: 0, index: 1, term: 3, command: Some(r#"say \"hi\""#) },
         Line::Applied { server: 0, incarnation: 1, message: Applied::Command { index: 1, .. } },
         Line::Snapshot { server: 0, index: 1 },
-        line @ Line::Crash { server: 0, incarnation: 1, .. } if line.test_code().is_some(),
+        line @ Line::Crash { server: 0, incarnation: 1, .. } if line.test_location().is_some(),
     }
 }
 
@@ -66,14 +66,17 @@ fn parses_network_and_client_events() {
         Line::Network { setting: "Reliable", is_on: false, .. },
         Line::Link { from: 0, to: 1, is_up: true, .. },
         Line::Request(it) if (it.to, it.call) == (1, "RequestVote") && it.fields.term() == Some(3),
-        Line::Request(it) if it.fields.entries() == [(1, 3)] && it.fields.previous() == Some(0),
+        Line::Request(it) if it.fields.entries() == [(1, 3)]
+            && it.fields.prev_log_index() == Some(0),
         Line::Progress { rpc: 1, step: Step::Held(true) },
-        Line::Progress { rpc: 1, step: Step::Later(50) },
-        Line::Progress { rpc: 1, step: Step::Back(reply) } if reply.has_flag(),
+        Line::Progress { rpc: 1, step: Step::Delayed(50) },
+        Line::Progress { rpc: 1, step: Step::Returned(reply) } if reply.has_flag(),
         Line::Progress { rpc: 2, step: Step::Lost },
-        Line::Ask(Ask { client: 1, call: Call::Put, key: b"%22k%22", version: Some(4), .. }),
-        Line::Answer(Answer { ask: 1, text: Text::Absent, error: "OK", .. }),
-        Line::Answer(Answer { text: Text::Told { after: Some((1, 41)), rest: b"b" }, .. }),
+        Line::Invocation(Invocation {
+            client: 1, call: Call::Put, key: b"%22k%22", version: Some(4), ..
+        }),
+        Line::Completion(Completion { id: 1, text: Text::Absent, error: "OK", .. }),
+        Line::Completion(Completion { text: Text::Known { after: Some((1, 41)), rest: b"b" }, .. }),
     }
 }
 
@@ -97,8 +100,8 @@ fn parses_tinykv_events() {
 #[test]
 fn invalid_optional_fields_are_ignored() {
     let text = r#"{"us":1,"id":0,"life":1,"term":2,"commit":-1,"last":4,"log":[[-1,1]],"new":{}}"#;
-    let Line::State(state) = read(text) else {
-        panic!("not a state");
+    let Line::State(state) = parse_line(text) else {
+        panic!("expected a state event");
     };
     assert_eq!(
         (state.term, state.commit, state.known_log()),
@@ -112,7 +115,7 @@ fn invalid_lines_are_unknown_events_or_output() {
         r#"{"us":1,"id":0,"life":1,"term":-1}"#,
         r#"{"us":1,"new":2}"#,
     ] {
-        assert!(matches!(read(text), Line::Unknown), "{text}");
+        assert!(matches!(parse_line(text), Line::Unknown), "{text}");
     }
     let deep = [&br#"{"us":1,"rpc":"#[..], &[b'['; 100_000]].concat();
     let invalid: [&[u8]; 5] = [
@@ -122,5 +125,5 @@ fn invalid_lines_are_unknown_events_or_output() {
         b"{\"\xff",
         &deep,
     ];
-    assert!(invalid.into_iter().all(|text| Timed::read(text).is_none()));
+    assert!(invalid.into_iter().all(|text| Timed::parse(text).is_none()));
 }

@@ -8,7 +8,7 @@ use rand_xoshiro::Xoshiro256PlusPlus;
 /// also the cost of a switch.
 const READ_NS: u64 = 500;
 /// Minimum sleep duration. No real machine can sleep for just a few nanoseconds.
-const SLEEP_NS_MIN: u64 = 1_000;
+const MIN_SLEEP_NS: u64 = 1_000;
 /// Exclusive upper bound of the random jitter added to each sleep. As on a real machine, two timers
 /// of the same duration do not always fire in the same order.
 const JITTER_NS: u64 = 50_000;
@@ -16,9 +16,9 @@ const JITTER_NS: u64 = 50_000;
 /// never sleeps.
 const YIELD_NS: u64 = 100_000;
 /// Base cost of 256 iterations of a busy-wait loop. Such a loop is waiting for a timer, so the cost
-/// grows by up to a factor of [`SPIN_FACTOR_MAX`] until the next sleep.
+/// grows by up to a factor of [`MAX_SPIN_FACTOR`] until the next sleep.
 const SPIN_NS: u64 = 20_000;
-const SPIN_FACTOR_MAX: u64 = 100;
+const MAX_SPIN_FACTOR: u64 = 100;
 /// Cost of persisting one byte. If disk writes were free, a test that submits as many commands as
 /// it can in five seconds would never finish.
 const SAVE_NS: u64 = 40;
@@ -27,9 +27,9 @@ const SAVE_NS: u64 = 40;
 #[derive(Debug, Clone)]
 pub struct Clock {
     now_ns: u64,
-    noise: Xoshiro256PlusPlus,
-    looks: u64,
-    looks_at_yield: u64,
+    rng: Xoshiro256PlusPlus,
+    reads: u64,
+    reads_at_yield: u64,
     /// Multiplier for the cost of spinning. Incremented by each spin and reset by a sleep.
     spin_factor: u64,
 }
@@ -40,14 +40,14 @@ impl Clock {
     pub fn new(seed: u64) -> Self {
         Self {
             now_ns: 0,
-            noise: Xoshiro256PlusPlus::seed_from_u64(seed),
-            looks: 0,
-            looks_at_yield: 0,
+            rng: Xoshiro256PlusPlus::seed_from_u64(seed),
+            reads: 0,
+            reads_at_yield: 0,
             spin_factor: 0,
         }
     }
 
-    /// Nanoseconds since the start. Unlike [`Clock::look`], this does not advance the clock.
+    /// Nanoseconds since the start. Unlike [`Clock::read`], this does not advance the clock.
     #[must_use]
     pub const fn now_ns(&self) -> u64 {
         self.now_ns
@@ -55,41 +55,41 @@ impl Clock {
 
     /// Reads the clock on behalf of the program, which advances it. Returns nanoseconds since the
     /// start.
-    pub fn look(&mut self) -> u64 {
-        self.looks += 1;
-        self.pass(READ_NS);
+    pub fn read(&mut self) -> u64 {
+        self.reads += 1;
+        self.advance(READ_NS);
         self.now_ns
     }
 
     /// Advances the clock by at least `ns`, plus jitter, while all goroutines sleep.
     pub fn sleep(&mut self, ns: u64) {
         self.spin_factor = 0;
-        let late = self.noise.next_u64() % JITTER_NS;
-        self.pass(ns.max(SLEEP_NS_MIN).saturating_add(late));
+        let jitter = self.rng.next_u64() % JITTER_NS;
+        self.advance(ns.max(MIN_SLEEP_NS).saturating_add(jitter));
     }
 
     /// Handles a yield. Time advances only if the program has been idle since the previous yield.
-    pub fn offer(&mut self) {
-        let looks = self.looks - self.looks_at_yield;
-        self.looks_at_yield = self.looks;
-        if looks <= 1 {
-            let jump = 1 + self.noise.next_u64() % YIELD_NS;
-            self.pass(jump);
+    pub fn yield_now(&mut self) {
+        let reads = self.reads - self.reads_at_yield;
+        self.reads_at_yield = self.reads;
+        if reads <= 1 {
+            let jump = 1 + self.rng.next_u64() % YIELD_NS;
+            self.advance(jump);
         }
     }
 
     /// Charges for 256 iterations of a busy-wait loop.
     pub fn spin(&mut self) {
-        self.spin_factor = SPIN_FACTOR_MAX.min(self.spin_factor + 1);
-        self.pass(SPIN_NS * self.spin_factor);
+        self.spin_factor = MAX_SPIN_FACTOR.min(self.spin_factor + 1);
+        self.advance(SPIN_NS * self.spin_factor);
     }
 
     /// Charges for persisting `bytes` bytes.
     pub fn save(&mut self, bytes: u32) {
-        self.pass(SAVE_NS * u64::from(bytes));
+        self.advance(SAVE_NS * u64::from(bytes));
     }
 
-    fn pass(&mut self, ns: u64) {
+    fn advance(&mut self, ns: u64) {
         self.now_ns = self.now_ns.saturating_add(ns);
     }
 }
@@ -100,7 +100,7 @@ mod tests {
 
     #[test]
     fn sleep_jitter_is_deterministic_per_seed() {
-        let wakes = |seed| {
+        let sleep_durations = |seed| {
             let mut clock = Clock::new(seed);
             let sleep = |_| {
                 let before = clock.now_ns();
@@ -109,30 +109,30 @@ mod tests {
             };
             (0..50).map(sleep).collect::<Vec<u64>>()
         };
-        assert_eq!(wakes(1), wakes(1));
-        assert_ne!(wakes(1), wakes(2));
+        assert_eq!(sleep_durations(1), sleep_durations(1));
+        assert_ne!(sleep_durations(1), sleep_durations(2));
         let range = 10_000_000..10_000_000 + JITTER_NS;
-        assert!(wakes(1).iter().all(|slept| range.contains(slept)));
+        assert!(sleep_durations(1).iter().all(|slept| range.contains(slept)));
     }
 
     #[test]
     fn clock_polling_loop_terminates() {
         let mut clock = Clock::new(1);
-        let looks = (1..).find(|_| clock.look() >= 1_000_000);
-        assert_eq!(looks, Some(2_000));
+        let reads = (1..).find(|_| clock.read() >= 1_000_000);
+        assert_eq!(reads, Some(2_000));
     }
 
     #[test]
     fn yield_advances_time_only_when_idle() {
         let mut clock = Clock::new(1);
-        clock.offer();
+        clock.yield_now();
         let idle = clock.now_ns();
         assert!(idle > 0);
         for _ in 0..2 {
-            clock.look();
+            clock.read();
         }
         let busy = clock.now_ns();
-        clock.offer();
+        clock.yield_now();
         assert_eq!(clock.now_ns(), busy);
     }
 

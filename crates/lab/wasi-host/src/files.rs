@@ -13,15 +13,15 @@ pub enum FileError {
     /// `EINVAL`: an argument is invalid.
     Invalid = 28,
     /// `EISDIR`: expected a file, but found a directory.
-    IsFolder = 31,
+    IsDir = 31,
     /// `EMFILE`: too many files are open.
     TooManyOpen = 33,
     /// `ENOENT`: the path does not exist.
-    Missing = 44,
+    NotFound = 44,
     /// `ENOSPC`: the file system is full.
     NoSpace = 51,
     /// `ENOTDIR`: expected a directory, but found a file.
-    IsFile = 54,
+    NotDir = 54,
     /// `ENOTEMPTY`: the directory is not empty.
     NotEmpty = 55,
 }
@@ -35,7 +35,7 @@ const INITIAL_DIRS: [&[u8]; 3] = [b"", b"tmp", b"src/raft"];
 /// Capacity of the file system in bytes, including directory entries.
 const CAPACITY: usize = 64 << 20;
 /// Bytes charged per directory entry, in addition to its path.
-const NAME_SIZE: usize = 128;
+const DIR_ENTRY_SIZE: usize = 128;
 /// Maximum path length in bytes.
 const PATH_MAX: usize = 4_096;
 /// Maximum number of open files.
@@ -57,7 +57,7 @@ pub(crate) struct Files {
     files: BTreeMap<u32, File>,
     open: BTreeMap<u32, Open>,
     /// The most recently allocated inode number.
-    newest: u32,
+    last_inode: u32,
     /// Space used by all files and directory entries, in bytes.
     size: usize,
 }
@@ -67,7 +67,7 @@ pub(crate) struct Files {
 pub(crate) struct Node {
     /// The inode number. Numbers increase in creation order.
     pub(crate) number: u32,
-    pub(crate) is_folder: bool,
+    pub(crate) is_dir: bool,
 }
 
 /// File metadata, as returned by `stat`.
@@ -83,7 +83,7 @@ pub(crate) struct Stat {
 struct File {
     bytes: Vec<u8>,
     modified_ns: u64,
-    has_name: bool,
+    is_linked: bool,
 }
 
 #[derive(Debug)]
@@ -102,12 +102,12 @@ impl Files {
             names: BTreeMap::new(),
             files: BTreeMap::new(),
             open: BTreeMap::new(),
-            newest: 0,
+            last_inode: 0,
             size: 0,
         };
         for path in INITIAL_DIRS {
             // Cannot fail: the file system is empty.
-            let _ = files.make(path.to_vec(), true);
+            let _ = files.create_node(path.to_vec(), true);
         }
         if let Some(node) = files.names.get([].as_slice()) {
             let root = Open::new(*node, Vec::new(), 0);
@@ -117,10 +117,10 @@ impl Files {
     }
 
     /// Resolves `name` relative to an open directory and returns the normalized full path.
-    pub(crate) fn path(&self, folder: u32, name: &[u8]) -> Result<Vec<u8>> {
-        let open = self.opened(folder)?;
-        if !open.node.is_folder {
-            return Err(FileError::IsFile);
+    pub(crate) fn path(&self, dir: u32, name: &[u8]) -> Result<Vec<u8>> {
+        let open = self.descriptor(dir)?;
+        if !open.node.is_dir {
+            return Err(FileError::NotDir);
         }
         if name.len() + open.path.len() > PATH_MAX {
             return Err(FileError::Invalid);
@@ -137,12 +137,12 @@ impl Files {
     }
 
     pub(crate) fn stat(&self, path: &[u8]) -> Result<Stat> {
-        let node = self.names.get(path).ok_or(FileError::Missing)?;
+        let node = self.names.get(path).ok_or(FileError::NotFound)?;
         Ok(self.stat_node(*node))
     }
 
     pub(crate) fn stat_open(&self, file: u32) -> Result<Stat> {
-        Ok(self.stat_node(self.opened(file)?.node))
+        Ok(self.stat_node(self.descriptor(file)?.node))
     }
 
     fn stat_node(&self, node: Node) -> Stat {
@@ -162,11 +162,11 @@ impl Files {
         let has = |flag| flags & flag != 0;
         let node = match self.names.get(&path) {
             Some(_) if has(MUST_BE_NEW) => return Err(FileError::Exists),
-            Some(node) if has(MUST_BE_DIR) && !node.is_folder => return Err(FileError::IsFile),
-            Some(node) if has(TRUNCATE) && node.is_folder => return Err(FileError::IsFolder),
+            Some(node) if has(MUST_BE_DIR) && !node.is_dir => return Err(FileError::NotDir),
+            Some(node) if has(TRUNCATE) && node.is_dir => return Err(FileError::IsDir),
             Some(node) => *node,
-            None if has(CREATE) => self.make(path.clone(), false)?,
-            None => return Err(FileError::Missing),
+            None if has(CREATE) => self.create_node(path.clone(), false)?,
+            None => return Err(FileError::NotFound),
         };
         if let Some(file) = self.files.get_mut(&node.number).filter(|_| has(TRUNCATE)) {
             self.size -= file.bytes.len();
@@ -188,10 +188,10 @@ impl Files {
     pub(crate) fn read(&mut self, file: u32, at: Option<u64>, size: usize) -> Result<&[u8]> {
         let open = self.open.get_mut(&file).ok_or(FileError::NotOpen)?;
         let file = self.files.get(&open.node.number);
-        let bytes = &file.ok_or(FileError::IsFolder)?.bytes;
-        let begin = usize::try_from(at.unwrap_or(open.at)).unwrap_or(usize::MAX);
-        let begin = begin.min(bytes.len());
-        let read = &bytes[begin..begin.saturating_add(size).min(bytes.len())];
+        let bytes = &file.ok_or(FileError::IsDir)?.bytes;
+        let start = usize::try_from(at.unwrap_or(open.at)).unwrap_or(usize::MAX);
+        let start = start.min(bytes.len());
+        let read = &bytes[start..start.saturating_add(size).min(bytes.len())];
         if at.is_none() {
             open.at += read.len() as u64;
         }
@@ -212,12 +212,12 @@ impl Files {
             .files
             .get(&node.number)
             .map_or(0, |file| file.bytes.len());
-        let begin = match at {
+        let start = match at {
             _ if open.appends => size as u64,
             Some(at) => at,
             None => open.at,
         };
-        let end = begin.saturating_add(bytes.len() as u64);
+        let end = start.saturating_add(bytes.len() as u64);
         if at.is_none() {
             open.at = end;
         }
@@ -225,22 +225,22 @@ impl Files {
             self.resize(node, end)?;
         }
         let file = self.files.get_mut(&node.number);
-        let file = file.ok_or(FileError::IsFolder)?;
+        let file = file.ok_or(FileError::IsDir)?;
         // The file now extends at least to `end`, so the range is in bounds.
-        let begin = usize::try_from(begin).map_err(|_| FileError::NoSpace)?;
-        file.bytes[begin..begin + bytes.len()].copy_from_slice(bytes);
+        let start = usize::try_from(start).map_err(|_| FileError::NoSpace)?;
+        file.bytes[start..start + bytes.len()].copy_from_slice(bytes);
         file.modified_ns = now_ns;
         Ok(())
     }
 
     /// Truncates a file or extends it with zeros.
     pub(crate) fn set_size(&mut self, file: u32, size: u64) -> Result<()> {
-        self.resize(self.opened(file)?.node, size)
+        self.resize(self.descriptor(file)?.node, size)
     }
 
     fn resize(&mut self, node: Node, size: u64) -> Result<()> {
         let file = self.files.get_mut(&node.number);
-        let bytes = &mut file.ok_or(FileError::IsFolder)?.bytes;
+        let bytes = &mut file.ok_or(FileError::IsDir)?.bytes;
         let size = usize::try_from(size).map_err(|_| FileError::NoSpace)?;
         let others = self.size - bytes.len();
         if size > CAPACITY.saturating_sub(others) {
@@ -256,13 +256,13 @@ impl Files {
     pub(crate) fn seek(&mut self, file: u32, offset: i64, from: u32) -> Result<u64> {
         let size = self.stat_open(file)?.size;
         let open = self.open.get_mut(&file).ok_or(FileError::NotOpen)?;
-        let begin = match from {
+        let start = match from {
             0 => 0,
             1 => open.at,
             2 => size,
             _ => return Err(FileError::Invalid),
         };
-        open.at = begin.checked_add_signed(offset).ok_or(FileError::Invalid)?;
+        open.at = start.checked_add_signed(offset).ok_or(FileError::Invalid)?;
         Ok(open.at)
     }
 
@@ -270,23 +270,23 @@ impl Files {
         if self.names.contains_key(&path) {
             return Err(FileError::Exists);
         }
-        self.make(path, true).map(drop)
+        self.create_node(path, true).map(drop)
     }
 
     /// Removes a file or an empty directory.
-    pub(crate) fn remove(&mut self, path: &[u8], is_folder: bool) -> Result<()> {
+    pub(crate) fn remove(&mut self, path: &[u8], is_dir: bool) -> Result<()> {
         let node = self.stat(path)?.node;
-        match (node.is_folder, is_folder) {
-            (true, false) => return Err(FileError::IsFolder),
-            (false, true) => return Err(FileError::IsFile),
+        match (node.is_dir, is_dir) {
+            (true, false) => return Err(FileError::IsDir),
+            (false, true) => return Err(FileError::NotDir),
             _ if path.is_empty() => return Err(FileError::Invalid),
             _ if self.descendants(path).next().is_some() => return Err(FileError::NotEmpty),
             _ => {}
         }
         self.names.remove(path);
-        self.size -= NAME_SIZE + path.len();
+        self.size -= DIR_ENTRY_SIZE + path.len();
         if let Some(file) = self.files.get_mut(&node.number) {
-            file.has_name = false;
+            file.is_linked = false;
         }
         self.release(node);
         Ok(())
@@ -305,9 +305,9 @@ impl Files {
             return Ok(());
         }
         if self.names.contains_key(to) {
-            self.remove(to, node.is_folder)?;
+            self.remove(to, node.is_dir)?;
         }
-        self.make_parents(to)?;
+        self.create_parents(to)?;
         let inside: Vec<Vec<u8>> = self
             .descendants(from)
             .map(|(path, _)| path.clone())
@@ -324,10 +324,10 @@ impl Files {
     }
 
     /// Lists the entries of an open directory whose inode numbers exceed `after`, oldest first.
-    pub(crate) fn list(&self, folder: u32, after: u64) -> Result<Vec<(&[u8], Node)>> {
-        let open = self.opened(folder)?;
-        if !open.node.is_folder {
-            return Err(FileError::IsFile);
+    pub(crate) fn list(&self, dir: u32, after: u64) -> Result<Vec<(&[u8], Node)>> {
+        let open = self.descriptor(dir)?;
+        if !open.node.is_dir {
+            return Err(FileError::NotDir);
         }
         let length = match open.path.len() {
             0 => 0,
@@ -342,14 +342,14 @@ impl Files {
         Ok(names)
     }
 
-    fn opened(&self, file: u32) -> Result<&Open> {
+    fn descriptor(&self, file: u32) -> Result<&Open> {
         self.open.get(&file).ok_or(FileError::NotOpen)
     }
 
     /// Iterates over all descendants of a directory.
-    fn descendants(&self, folder: &[u8]) -> impl Iterator<Item = (&Vec<u8>, &Node)> {
-        let mut prefix = folder.to_vec();
-        if !folder.is_empty() {
+    fn descendants(&self, dir: &[u8]) -> impl Iterator<Item = (&Vec<u8>, &Node)> {
+        let mut prefix = dir.to_vec();
+        if !dir.is_empty() {
             prefix.push(b'/');
         }
         let names = self.names.range(prefix.clone()..);
@@ -359,39 +359,39 @@ impl Files {
 
     /// Creates a file or directory along with any missing parents. Some programs hard-code a
     /// directory that exists only on their author's machine.
-    fn make(&mut self, path: Vec<u8>, is_folder: bool) -> Result<Node> {
-        self.make_parents(&path)?;
-        self.add(path, is_folder)
+    fn create_node(&mut self, path: Vec<u8>, is_dir: bool) -> Result<Node> {
+        self.create_parents(&path)?;
+        self.insert_node(path, is_dir)
     }
 
-    fn make_parents(&mut self, path: &[u8]) -> Result<()> {
+    fn create_parents(&mut self, path: &[u8]) -> Result<()> {
         for (end, _) in path.iter().enumerate().filter(|(_, byte)| is_slash(byte)) {
             let parent = &path[..end];
             match self.names.get(parent) {
-                Some(node) if node.is_folder => {}
-                Some(_) => return Err(FileError::IsFile),
-                None => drop(self.add(parent.to_vec(), true)?),
+                Some(node) if node.is_dir => {}
+                Some(_) => return Err(FileError::NotDir),
+                None => drop(self.insert_node(parent.to_vec(), true)?),
             }
         }
         Ok(())
     }
 
-    fn add(&mut self, path: Vec<u8>, is_folder: bool) -> Result<Node> {
-        let size = self.size + NAME_SIZE + path.len();
+    fn insert_node(&mut self, path: Vec<u8>, is_dir: bool) -> Result<Node> {
+        let size = self.size + DIR_ENTRY_SIZE + path.len();
         if size > CAPACITY {
             return Err(FileError::NoSpace);
         }
-        self.newest = self.newest.checked_add(1).ok_or(FileError::NoSpace)?;
+        self.last_inode = self.last_inode.checked_add(1).ok_or(FileError::NoSpace)?;
         self.size = size;
         let node = Node {
-            number: self.newest,
-            is_folder,
+            number: self.last_inode,
+            is_dir,
         };
-        if !is_folder {
+        if !is_dir {
             let file = File {
                 bytes: Vec::new(),
                 modified_ns: 0,
-                has_name: true,
+                is_linked: true,
             };
             self.files.insert(node.number, file);
         }
@@ -402,7 +402,7 @@ impl Files {
     /// Frees a file if it is unlinked and no longer open.
     fn release(&mut self, node: Node) {
         let file = self.files.get(&node.number);
-        if let Some(file) = file.filter(|file| !file.has_name)
+        if let Some(file) = file.filter(|file| !file.is_linked)
             && !self.open.values().any(|open| open.node == node)
         {
             self.size -= file.bytes.len();
@@ -436,73 +436,87 @@ mod tests {
         files.open(path, flags, 0)
     }
 
-    fn text(files: &mut Files, name: &str) -> Result<String> {
+    fn read_text(files: &mut Files, name: &str) -> Result<String> {
         let file = open(files, name, 0)?;
         let bytes = files.read(file, None, 100)?.to_vec();
         files.close(file)?;
-        Ok(String::from_utf8(bytes).expect("a text"))
+        Ok(String::from_utf8(bytes).expect("file should be UTF-8"))
     }
 
-    fn save(files: &mut Files, name: &str, text: &str) -> Result<()> {
+    fn write_text(files: &mut Files, name: &str, text: &str) -> Result<()> {
         let file = open(files, name, CREATE | TRUNCATE)?;
         files.write(file, None, text.as_bytes(), 5)?;
         files.close(file)
     }
 
-    fn names(files: &mut Files, folder: &str) -> Vec<String> {
-        let folder = open(files, folder, MUST_BE_DIR).expect("a folder");
-        let names = files.list(folder, 0).expect("names");
+    fn names(files: &mut Files, dir: &str) -> Vec<String> {
+        let dir = open(files, dir, MUST_BE_DIR).expect("directory operation should succeed");
+        let names = files.list(dir, 0).expect("directory should be listable");
         let names = names
             .into_iter()
             .map(|(name, _)| String::from_utf8_lossy(name));
         let names = names.map(String::from).collect();
-        files.close(folder).expect("it is open");
+        files.close(dir).expect("descriptor should be open");
         names
     }
 
     #[test]
     fn read_returns_written_data() {
         let mut files = Files::new();
-        save(&mut files, "tmp/a/snap", "hello").expect("a file");
+        write_text(&mut files, "tmp/a/snap", "hello").expect("file operation should succeed");
         assert_eq!(
-            text(&mut files, "./tmp/b/../a/snap").as_deref(),
+            read_text(&mut files, "./tmp/b/../a/snap").as_deref(),
             Ok("hello")
         );
-        let file = open(&mut files, "tmp/a/snap", 0).expect("a file");
-        files.write(file, Some(7), b"you", 9).expect("room");
+        let file = open(&mut files, "tmp/a/snap", 0).expect("file operation should succeed");
+        files
+            .write(file, Some(7), b"you", 9)
+            .expect("file system should have space");
         assert_eq!(files.read(file, None, 4), Ok(b"hell".as_slice()));
         assert_eq!(files.seek(file, -4, 2), Ok(6));
         assert_eq!(files.read(file, None, 100), Ok(b"\0you".as_slice()));
         assert_eq!(files.read(file, None, 100), Ok([].as_slice()));
-        let stat = files.stat_open(file).expect("a file");
+        let stat = files
+            .stat_open(file)
+            .expect("file operation should succeed");
         assert_eq!((stat.size, stat.modified_ns), (10, 9));
-        files.set_size(file, 4).expect("room");
-        assert_eq!(text(&mut files, "tmp/a/snap").as_deref(), Ok("hell"));
-        assert_eq!(text(&mut files, "tmp/a"), Err(FileError::IsFolder));
-        assert_eq!(text(&mut files, "tmp/c"), Err(FileError::Missing));
+        files
+            .set_size(file, 4)
+            .expect("file system should have space");
+        assert_eq!(read_text(&mut files, "tmp/a/snap").as_deref(), Ok("hell"));
+        assert_eq!(read_text(&mut files, "tmp/a"), Err(FileError::IsDir));
+        assert_eq!(read_text(&mut files, "tmp/c"), Err(FileError::NotFound));
     }
 
     #[test]
     fn append_mode_writes_at_end() {
         let mut files = Files::new();
         for text in ["one ", "two"] {
-            let file = files.open(b"log".to_vec(), CREATE, APPEND).expect("a file");
-            files.write(file, None, text.as_bytes(), 0).expect("room");
+            let file = files
+                .open(b"log".to_vec(), CREATE, APPEND)
+                .expect("file operation should succeed");
+            files
+                .write(file, None, text.as_bytes(), 0)
+                .expect("file system should have space");
         }
-        assert_eq!(text(&mut files, "log").as_deref(), Ok("one two"));
+        assert_eq!(read_text(&mut files, "log").as_deref(), Ok("one two"));
     }
 
     #[test]
     fn rename_moves_directory_contents() {
         let mut files = Files::new();
-        save(&mut files, "a/b/c", "1").expect("a file");
-        save(&mut files, "ab", "2").expect("a file");
+        write_text(&mut files, "a/b/c", "1").expect("file operation should succeed");
+        write_text(&mut files, "ab", "2").expect("file operation should succeed");
         assert_eq!(files.rename(b"a", b"a/d"), Err(FileError::Invalid));
-        files.rename(b"a", b"tmp/e").expect("a folder");
-        assert_eq!(text(&mut files, "tmp/e/b/c").as_deref(), Ok("1"));
-        assert_eq!(text(&mut files, "a/b/c"), Err(FileError::Missing));
-        files.rename(b"ab", b"tmp/e/b/c").expect("a file");
-        assert_eq!(text(&mut files, "tmp/e/b/c").as_deref(), Ok("2"));
+        files
+            .rename(b"a", b"tmp/e")
+            .expect("directory operation should succeed");
+        assert_eq!(read_text(&mut files, "tmp/e/b/c").as_deref(), Ok("1"));
+        assert_eq!(read_text(&mut files, "a/b/c"), Err(FileError::NotFound));
+        files
+            .rename(b"ab", b"tmp/e/b/c")
+            .expect("file operation should succeed");
+        assert_eq!(read_text(&mut files, "tmp/e/b/c").as_deref(), Ok("2"));
         assert_eq!(names(&mut files, "tmp/e"), ["b"]);
         assert_eq!(names(&mut files, ""), ["tmp", "src"]);
     }
@@ -510,27 +524,35 @@ mod tests {
     #[test]
     fn only_empty_directories_can_be_removed() {
         let mut files = Files::new();
-        save(&mut files, "a/b", "1").expect("a file");
+        write_text(&mut files, "a/b", "1").expect("file operation should succeed");
         assert_eq!(files.create_dir(b"a".to_vec()), Err(FileError::Exists));
-        assert_eq!(files.create_dir(b"a/b/c".to_vec()), Err(FileError::IsFile));
+        assert_eq!(files.create_dir(b"a/b/c".to_vec()), Err(FileError::NotDir));
         assert_eq!(files.remove(b"a", true), Err(FileError::NotEmpty));
-        assert_eq!(files.remove(b"a", false), Err(FileError::IsFolder));
-        assert_eq!(files.remove(b"a/b", true), Err(FileError::IsFile));
+        assert_eq!(files.remove(b"a", false), Err(FileError::IsDir));
+        assert_eq!(files.remove(b"a/b", true), Err(FileError::NotDir));
         assert_eq!(files.remove(b"", true), Err(FileError::Invalid));
-        files.remove(b"a/b", false).expect("a file");
-        files.remove(b"a", true).expect("a folder");
-        assert_eq!(files.stat(b"a"), Err(FileError::Missing));
+        files
+            .remove(b"a/b", false)
+            .expect("file operation should succeed");
+        files
+            .remove(b"a", true)
+            .expect("directory operation should succeed");
+        assert_eq!(files.stat(b"a"), Err(FileError::NotFound));
     }
 
     #[test]
     fn removed_file_is_readable_until_closed() {
         let mut files = Files::new();
         let before = files.size;
-        let file = open(&mut files, "a", CREATE).expect("a file");
-        files.write(file, None, b"1", 0).expect("room");
-        files.remove(b"a", false).expect("a file");
+        let file = open(&mut files, "a", CREATE).expect("file operation should succeed");
+        files
+            .write(file, None, b"1", 0)
+            .expect("file system should have space");
+        files
+            .remove(b"a", false)
+            .expect("file operation should succeed");
         assert_eq!(files.read(file, Some(0), 9), Ok(b"1".as_slice()));
-        files.close(file).expect("it is open");
+        files.close(file).expect("descriptor should be open");
         assert_eq!((files.size, files.files.len()), (before, 0));
         assert_eq!(files.close(file), Err(FileError::NotOpen));
     }
@@ -538,16 +560,18 @@ mod tests {
     #[test]
     fn resource_limits_are_enforced() {
         let mut files = Files::new();
-        let file = open(&mut files, "a", CREATE).expect("a file");
+        let file = open(&mut files, "a", CREATE).expect("file operation should succeed");
         assert_eq!(
             files.write(file, Some(u64::MAX), b"1", 0),
             Err(FileError::NoSpace)
         );
         assert_eq!(files.set_size(file, 1 << 40), Err(FileError::NoSpace));
         assert_eq!(files.seek(file, i64::MIN, 0), Err(FileError::Invalid));
-        let most = u64::try_from(CAPACITY - 100_000).expect("a size");
-        files.set_size(file, most).expect("room");
-        let other = open(&mut files, "b", CREATE).expect("a file");
+        let most = u64::try_from(CAPACITY - 100_000).expect("size should fit in u64");
+        files
+            .set_size(file, most)
+            .expect("file system should have space");
+        let other = open(&mut files, "b", CREATE).expect("file operation should succeed");
         assert_eq!(files.set_size(other, most), Err(FileError::NoSpace));
         let long = vec![b'a'; PATH_MAX + 1];
         assert_eq!(files.path(ROOT, &long), Err(FileError::Invalid));

@@ -6,11 +6,11 @@ pub const WASI: &str = "wasi_snapshot_preview1";
 pub const KIT: &str = "raftkit";
 
 /// The kit's host functions, which report a trace event, a busy-wait loop and persisted bytes.
-const OF_KIT: [&str; 3] = ["trace", "spin", "save"];
+const KIT_FUNCTIONS: [&str; 3] = ["trace", "spin", "save"];
 
 /// The WASI functions that Go programs import. Sockets and some file operations are unsupported, so
 /// those functions only return an error.
-const OF_WASI: [&str; 46] = [
+const WASI_FUNCTIONS: [&str; 46] = [
     "args_get",
     "args_sizes_get",
     "clock_res_get",
@@ -70,9 +70,9 @@ pub struct Import {
 
 /// The reason why a module is rejected.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum Refused {
+pub enum ImportError {
     /// The module imports a function that is not allowed.
-    #[error("the program asks for `{module}.{name}`, which it may not use")]
+    #[error("the program imports `{module}.{name}`, which is not allowed")]
     Forbidden {
         /// The import module.
         module: String,
@@ -90,25 +90,25 @@ pub enum Refused {
 ///
 /// Returns [`Refused::Forbidden`] for the first import that is not allowed, or [`Refused::NoKit`]
 /// if the module imports none of the kit's functions.
-pub fn check_imports(imports: &[Import]) -> Result<(), Refused> {
+pub fn check_imports(imports: &[Import]) -> Result<(), ImportError> {
     let is_allowed = |import: &&Import| match import.module.as_str() {
-        WASI => OF_WASI.contains(&import.name.as_str()),
-        KIT => OF_KIT.contains(&import.name.as_str()),
+        WASI => WASI_FUNCTIONS.contains(&import.name.as_str()),
+        KIT => KIT_FUNCTIONS.contains(&import.name.as_str()),
         _ => false,
     };
     if let Some(Import { module, name }) = imports.iter().find(|import| !is_allowed(import)) {
         let (module, name) = (module.clone(), name.clone());
-        return Err(Refused::Forbidden { module, name });
+        return Err(ImportError::Forbidden { module, name });
     }
     let has_kit = imports.iter().any(|import| import.module == KIT);
-    has_kit.then_some(()).ok_or(Refused::NoKit)
+    has_kit.then_some(()).ok_or(ImportError::NoKit)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn check(imports: &[(&str, &str)]) -> Result<(), Refused> {
+    fn check(imports: &[(&str, &str)]) -> Result<(), ImportError> {
         let import = |(module, name): &(&str, &str)| Import {
             module: (*module).to_owned(),
             name: (*name).to_owned(),
@@ -133,7 +133,7 @@ mod tests {
 
     #[test]
     fn program_without_kit_is_rejected() {
-        assert_eq!(check(&[(WASI, "clock_time_get")]), Err(Refused::NoKit));
-        assert_eq!(check(&[]), Err(Refused::NoKit));
+        assert_eq!(check(&[(WASI, "clock_time_get")]), Err(ImportError::NoKit));
+        assert_eq!(check(&[]), Err(ImportError::NoKit));
     }
 }

@@ -18,7 +18,7 @@ mod system;
 
 pub use self::clock::Clock;
 pub use self::files::FileError;
-pub use self::imports::{Import, KIT, Refused, WASI, check_imports};
+pub use self::imports::{Import, ImportError, KIT, WASI, check_imports};
 pub use self::memory::Memory;
 #[cfg(target_arch = "wasm32")]
 pub use self::program::Program;

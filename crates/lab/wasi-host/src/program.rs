@@ -8,12 +8,12 @@ use js_sys::{Array, DataView, Function, Object, Proxy, Reflect, Uint8Array};
 use wasm_bindgen::{JsCast, JsValue, closure::Closure};
 
 use crate::files::FileError;
-use crate::imports::{Import, KIT, Refused, WASI, check_imports};
+use crate::imports::{Import, ImportError, KIT, WASI, check_imports};
 use crate::memory::Memory;
 use crate::system::{End, List, NOT_SUPPORTED, Settings, System};
 
 /// Number of host calls between checks of the resource limits.
-const CALLS: u32 = 256;
+const LIMIT_CHECK_INTERVAL: u32 = 256;
 
 /// A compiled program. It can be run any number of times, one run at a time.
 #[derive(Debug)]
@@ -36,13 +36,13 @@ struct Exports {
 #[derive(Debug)]
 struct Host {
     system: System,
-    memory: Guest,
+    memory: GuestMemory,
     calls: u32,
 }
 
 /// The program's memory, with cached views of its buffer. Growing the memory replaces the buffer.
 #[derive(Debug, Default)]
-struct Guest {
+struct GuestMemory {
     memory: Option<JsMemory>,
     bytes: Uint8Array,
     view: Option<DataView>,
@@ -54,30 +54,30 @@ impl Program {
     ///
     /// # Errors
     ///
-    /// Returns [`Refused`] if the module has a forbidden import or was not built by the kit.
-    pub fn new(module: Module) -> Result<Self, Refused> {
-        let text = |of: &JsValue, name: &str| {
-            let value = Reflect::get(of, &JsValue::from_str(name)).ok();
+    /// Returns [`ImportError`] if the module has a forbidden import or was not built by the kit.
+    pub fn new(module: Module) -> Result<Self, ImportError> {
+        let text = |object: &JsValue, name: &str| {
+            let value = Reflect::get(object, &JsValue::from_str(name)).ok();
             value
                 .and_then(|value| value.as_string())
                 .unwrap_or_default()
         };
         let imports = Module::imports(&module);
-        let import = |of: JsValue| Import {
-            module: text(&of, "module"),
-            name: text(&of, "name"),
+        let import = |object: JsValue| Import {
+            module: text(&object, "module"),
+            name: text(&object, "name"),
         };
         let all: Vec<Import> = imports.iter().map(import).collect();
         check_imports(&all)?;
-        let nothing = Settings {
+        let empty = Settings {
             seed: 0,
             arguments: Vec::new(),
             environment: Vec::new(),
-            time_max_ns: 0,
-            memory_max: 0,
+            time_limit_ns: 0,
+            memory_limit: 0,
         };
-        let host = Rc::new(RefCell::new(Host::new(&nothing)));
-        let imports = functions(&host, &all);
+        let host = Rc::new(RefCell::new(Host::new(&empty)));
+        let imports = build_imports(&host, &all);
         Ok(Self {
             module,
             imports,
@@ -91,7 +91,10 @@ impl Program {
         *self.host.borrow_mut() = Host::new(settings);
         self.exports = None;
         if let Err(error) = self.instantiate() {
-            self.host.borrow_mut().system.finish(end_of(&error));
+            self.host
+                .borrow_mut()
+                .system
+                .finish(trap_from_error(&error));
         }
     }
 
@@ -120,7 +123,7 @@ impl Program {
     /// Sends commands to the kit, which executes them at the start of the next step. Returns how
     /// the program ended, or `None` if it is still running.
     pub fn order(&mut self, lines: &str) -> Option<End> {
-        self.system().give(lines.as_bytes());
+        self.system().push_stdin(lines.as_bytes());
         self.call(|exports| match &exports.take_orders {
             Some(take_orders) => take_orders.call0(&JsValue::NULL),
             None => Ok(JsValue::UNDEFINED),
@@ -137,7 +140,7 @@ impl Program {
             let result = function(exports);
             let host = &mut *self.host.borrow_mut();
             if let Err(error) = result {
-                host.system.finish(end_of(&error));
+                host.system.finish(trap_from_error(&error));
             }
             host.memory.refresh();
             host.system.check_limits(&host.memory);
@@ -163,33 +166,33 @@ impl Program {
 
 /// Converts an exception to a trap. The host throws only after it has recorded the end, so its own
 /// exceptions are never reported.
-fn end_of(error: &JsValue) -> End {
-    let Some(known) = error.dyn_ref::<js_sys::Error>() else {
+fn trap_from_error(error: &JsValue) -> End {
+    let Some(js_error) = error.dyn_ref::<js_sys::Error>() else {
         return End::Trap(format!("{error:?}"));
     };
     let stack = Reflect::get(error, &JsValue::from_str("stack")).unwrap_or_default();
-    let (message, stack) = (String::from(known.message()), stack.as_string());
+    let (message, stack) = (String::from(js_error.message()), stack.as_string());
     End::Trap(format!("{message}\n{}", stack.unwrap_or_default()))
 }
 
 /// Builds the import object for a module.
-fn functions(host: &Rc<RefCell<Host>>, imports: &[Import]) -> Object {
+fn build_imports(host: &Rc<RefCell<Host>>, imports: &[Import]) -> Object {
     let all = Object::new();
-    let set = |of: &Object, name: &str, value: &JsValue| {
+    let set = |object: &Object, name: &str, value: &JsValue| {
         // This fails only for frozen objects.
-        let _ = Reflect::set(of, &JsValue::from_str(name), value);
+        let _ = Reflect::set(object, &JsValue::from_str(name), value);
     };
     let groups = [(WASI, Object::new()), (KIT, Object::new())];
-    let other = Closure::<dyn Fn() -> u32>::new(|| NOT_SUPPORTED).into_js_value();
+    let unsupported = Closure::<dyn Fn() -> u32>::new(|| NOT_SUPPORTED).into_js_value();
     for import in imports {
         let group = groups.iter().find(|(module, _)| *module == import.module);
         if let Some((_, group)) = group {
-            set(group, &import.name, &other);
+            set(group, &import.name, &unsupported);
         }
     }
-    let known = known(host);
+    let implemented = host_functions(host);
     for (module, group) in &groups {
-        for (name, function) in &known {
+        for (name, function) in &implemented {
             if Object::keys(group).includes(&JsValue::from_str(name), 0) {
                 set(group, name, function);
             }
@@ -203,13 +206,13 @@ impl Host {
     fn new(settings: &Settings) -> Self {
         Self {
             system: System::new(settings),
-            memory: Guest::default(),
+            memory: GuestMemory::default(),
             calls: 0,
         }
     }
 }
 
-impl Guest {
+impl GuestMemory {
     /// Recreates the views if the memory has grown, which detaches the old buffer.
     fn refresh(&mut self) {
         if let Some(memory) = &self.memory
@@ -229,7 +232,7 @@ impl Guest {
     }
 }
 
-impl Memory for Guest {
+impl Memory for GuestMemory {
     fn size(&self) -> u64 {
         self.size.into()
     }
@@ -271,23 +274,23 @@ impl Memory for Guest {
 
 /// Converts the result of a host function to a return code. The program ignores the code of a
 /// function that has no result.
-trait Code {
+trait ReturnCode {
     fn code(self) -> u32;
 }
 
-impl Code for u32 {
+impl ReturnCode for u32 {
     fn code(self) -> u32 {
         self
     }
 }
 
-impl Code for () {
+impl ReturnCode for () {
     fn code(self) -> u32 {
         0
     }
 }
 
-impl Code for Result<(), FileError> {
+impl ReturnCode for Result<(), FileError> {
     fn code(self) -> u32 {
         self.err().map_or(0, |error| error as u32)
     }
@@ -295,9 +298,9 @@ impl Code for Result<(), FileError> {
 
 /// Handles a host call. Once the run has ended, returns an error, which is thrown to unwind the
 /// program's stack.
-fn answer<T: Code>(
+fn handle_call<T: ReturnCode>(
     host: &RefCell<Host>,
-    act: impl FnOnce(&mut System, &mut Guest) -> T,
+    handler: impl FnOnce(&mut System, &mut GuestMemory) -> T,
 ) -> Result<u32, JsValue> {
     let Host {
         system,
@@ -305,9 +308,9 @@ fn answer<T: Code>(
         calls,
     } = &mut *host.borrow_mut();
     memory.refresh();
-    let code = act(system, memory).code();
+    let code = handler(system, memory).code();
     *calls = calls.wrapping_add(1);
-    if calls.is_multiple_of(CALLS) {
+    if calls.is_multiple_of(LIMIT_CHECK_INTERVAL) {
         system.check_limits(memory);
     }
     match system.end() {
@@ -318,9 +321,9 @@ fn answer<T: Code>(
 
 /// Creates a JavaScript function that handles a host call. Parameters without a type are `u32`.
 macro_rules! function {
-    ($host:ident, [$($name:ident $(: $type:ty)?),*], |$system:tt, $memory:tt| $act:expr) => {{
+    ($host:ident, [$($name:ident $(: $type:ty)?),*], |$system:tt, $memory:tt| $handler:expr) => {{
         let host = Rc::clone($host);
-        let function = move |$($name),*| answer(&host, |$system, $memory| $act);
+        let function = move |$($name),*| handle_call(&host, |$system, $memory| $handler);
         Closure::<dyn Fn($(function!(@ $($type)?)),*) -> Result<u32, JsValue>>::new(function)
             .into_js_value()
     }};
@@ -338,7 +341,7 @@ fn path_open(host: &Rc<RefCell<Host>>) -> JsValue {
                 .as_f64()
                 .map_or(0, |number| number as i64 as u32)
         };
-        answer(&host, |system, memory| {
+        handle_call(&host, |system, memory| {
             let (name, flags) = ([number(2), number(3)], [number(4), number(7)]);
             system.path_open(memory, number(0), name, flags, number(8))
         })
@@ -353,15 +356,15 @@ fn path_open(host: &Rc<RefCell<Host>>) -> JsValue {
 }
 
 /// The implemented host functions. All others return `NOT_SUPPORTED`.
-fn known(host: &Rc<RefCell<Host>>) -> Vec<(&'static str, JsValue)> {
-    let mut all = known_of_kit(host).to_vec();
-    all.extend(known_files(host));
-    all.extend(known_paths(host));
+fn host_functions(host: &Rc<RefCell<Host>>) -> Vec<(&'static str, JsValue)> {
+    let mut all = process_functions(host).to_vec();
+    all.extend(fd_functions(host));
+    all.extend(path_functions(host));
     all
 }
 
 #[rustfmt::skip]
-fn known_of_kit(host: &Rc<RefCell<Host>>) -> [(&'static str, JsValue); 13] {
+fn process_functions(host: &Rc<RefCell<Host>>) -> [(&'static str, JsValue); 13] {
     [
         ("trace", function!(host, [at, size], |system, memory| system.trace(memory, at, size))),
         ("spin", function!(host, [], |system, _| system.spin())),
@@ -369,16 +372,16 @@ fn known_of_kit(host: &Rc<RefCell<Host>>) -> [(&'static str, JsValue); 13] {
         ("args_sizes_get", function!(host, [count, size], |system, memory| {
             system.list_sizes(List::Arguments, memory, count, size)
         })),
-        ("args_get", function!(host, [places, texts], |system, memory| {
-            system.list_get(List::Arguments, memory, places, texts)
+        ("args_get", function!(host, [pointers, buffer], |system, memory| {
+            system.list_get(List::Arguments, memory, pointers, buffer)
         })),
         ("environ_sizes_get", function!(host, [count, size], |system, memory| {
             system.list_sizes(List::Environment, memory, count, size)
         })),
-        ("environ_get", function!(host, [places, texts], |system, memory| {
-            system.list_get(List::Environment, memory, places, texts)
+        ("environ_get", function!(host, [pointers, buffer], |system, memory| {
+            system.list_get(List::Environment, memory, pointers, buffer)
         })),
-        ("clock_time_get", function!(host, [clock, _exact: u64, at], |system, memory| {
+        ("clock_time_get", function!(host, [clock, _precision: u64, at], |system, memory| {
             system.clock_time_get(memory, clock, at)
         })),
         ("clock_res_get", function!(host, [_clock, at], |system, memory| {
@@ -387,8 +390,8 @@ fn known_of_kit(host: &Rc<RefCell<Host>>) -> [(&'static str, JsValue); 13] {
         ("random_get", function!(host, [at, size], |system, memory| {
             system.random_get(memory, at, size)
         })),
-        ("poll_oneoff", function!(host, [from, to, count, told], |system, memory| {
-            system.poll_oneoff(memory, [from, to, count], told)
+        ("poll_oneoff", function!(host, [from, to, count, out_ptr], |system, memory| {
+            system.poll_oneoff(memory, [from, to, count], out_ptr)
         })),
         ("sched_yield", function!(host, [], |system, _| system.sched_yield())),
         ("proc_exit", function!(host, [code], |system, _| system.finish(End::Exit(code)))),
@@ -396,22 +399,22 @@ fn known_of_kit(host: &Rc<RefCell<Host>>) -> [(&'static str, JsValue); 13] {
 }
 
 #[rustfmt::skip]
-fn known_files(host: &Rc<RefCell<Host>>) -> [(&'static str, JsValue); 15] {
+fn fd_functions(host: &Rc<RefCell<Host>>) -> [(&'static str, JsValue); 15] {
     [
-        ("fd_write", function!(host, [file, parts, count, told], |system, memory| {
-            system.fd_write(memory, file, [parts, count], told)
+        ("fd_write", function!(host, [file, parts, count, out_ptr], |system, memory| {
+            system.fd_write(memory, file, [parts, count], out_ptr)
         })),
-        ("fd_pwrite", function!(host, [file, parts, count, from: u64, told], |system, memory| {
-            system.fd_pwrite(memory, file, [parts, count], from, told)
+        ("fd_pwrite", function!(host, [file, parts, count, from: u64, out_ptr], |system, memory| {
+            system.fd_pwrite(memory, file, [parts, count], from, out_ptr)
         })),
-        ("fd_read", function!(host, [file, parts, count, told], |system, memory| {
-            system.fd_read(memory, file, [parts, count], told)
+        ("fd_read", function!(host, [file, parts, count, out_ptr], |system, memory| {
+            system.fd_read(memory, file, [parts, count], out_ptr)
         })),
-        ("fd_pread", function!(host, [file, parts, count, from: u64, told], |system, memory| {
-            system.fd_pread(memory, file, [parts, count], from, told)
+        ("fd_pread", function!(host, [file, parts, count, from: u64, out_ptr], |system, memory| {
+            system.fd_pread(memory, file, [parts, count], from, out_ptr)
         })),
-        ("fd_seek", function!(host, [file, offset: i64, from, told], |system, memory| {
-            system.fd_seek(memory, file, offset, from, told)
+        ("fd_seek", function!(host, [file, offset: i64, from, out_ptr], |system, memory| {
+            system.fd_seek(memory, file, offset, from, out_ptr)
         })),
         ("fd_close", function!(host, [file], |system, _| system.fd_close(file))),
         ("fd_sync", function!(host, [file], |system, _| system.fd_sync(file))),
@@ -426,8 +429,8 @@ fn known_files(host: &Rc<RefCell<Host>>) -> [(&'static str, JsValue); 15] {
         ("fd_filestat_set_size", function!(host, [file, size: u64], |system, _| {
             system.fd_filestat_set_size(file, size)
         })),
-        ("fd_readdir", function!(host, [file, at, size, after: u64, told], |system, memory| {
-            system.fd_readdir(memory, file, [at, size], after, told)
+        ("fd_readdir", function!(host, [file, at, size, after: u64, out_ptr], |system, memory| {
+            system.fd_readdir(memory, file, [at, size], after, out_ptr)
         })),
         ("fd_prestat_get", function!(host, [file, at], |system, memory| {
             system.fd_prestat_get(memory, file, at)
@@ -439,7 +442,7 @@ fn known_files(host: &Rc<RefCell<Host>>) -> [(&'static str, JsValue); 15] {
 }
 
 #[rustfmt::skip]
-fn known_paths(host: &Rc<RefCell<Host>>) -> [(&'static str, JsValue); 6] {
+fn path_functions(host: &Rc<RefCell<Host>>) -> [(&'static str, JsValue); 6] {
     [
         ("path_open", path_open(host)),
         ("path_filestat_get", function!(host, [file, _flags, name, size, at], |system, memory| {

@@ -19,11 +19,11 @@ const INVALID: u32 = 28;
 pub(crate) const NOT_SUPPORTED: u32 = 52;
 
 /// The base wall-clock time of a run: 2024-01-01, in nanoseconds since the Unix epoch.
-const BEGIN_NS: u64 = 1_704_067_200_000_000_000;
+const BASE_TIME_NS: u64 = 1_704_067_200_000_000_000;
 /// Maximum number of buffers or subscriptions in one call.
-const LIST_MAX: u32 = 1_024;
+const MAX_LIST_LEN: u32 = 1_024;
 /// Maximum size of buffered output, in bytes.
-const OUTPUT_MAX: usize = 64 << 20;
+const MAX_OUTPUT_BYTES: usize = 64 << 20;
 
 /// The inputs that, together with the program, determine a run.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -35,9 +35,9 @@ pub struct Settings {
     /// The names and values of environment variables.
     pub environment: Vec<(String, String)>,
     /// The virtual time limit, in nanoseconds.
-    pub time_max_ns: u64,
+    pub time_limit_ns: u64,
     /// The memory limit, in bytes.
-    pub memory_max: u64,
+    pub memory_limit: u64,
 }
 
 /// How a run ended.
@@ -46,11 +46,11 @@ pub enum End {
     /// The program exited with this code.
     Exit(u32),
     /// The program exceeded the virtual time limit.
-    TimeOver,
+    TimeLimit,
     /// The program exceeded the memory limit.
-    MemoryFull,
+    MemoryLimit,
     /// The program exceeded the limit on buffered output.
-    OutputFull,
+    OutputLimit,
     /// The program trapped, for example because of infinite recursion. Holds the engine's message,
     /// followed by the stack trace on subsequent lines.
     Trap(String),
@@ -62,11 +62,11 @@ pub struct System {
     clock: Clock,
     random: Xoshiro256PlusPlus,
     /// The wall-clock time at virtual time zero.
-    begin_ns: u64,
+    start_ns: u64,
     arguments: Vec<Vec<u8>>,
     environment: Vec<Vec<u8>>,
-    time_max_ns: u64,
-    memory_max: u64,
+    time_limit_ns: u64,
+    memory_limit: u64,
     /// Unterminated lines of standard output and standard error.
     partial: [Vec<u8>; 2],
     files: Files,
@@ -83,16 +83,21 @@ impl System {
     pub fn new(settings: &Settings) -> Self {
         let mut random = Xoshiro256PlusPlus::seed_from_u64(settings.seed);
         // Many programs seed their RNG with the current time, so vary it with the seed.
-        let begin_ns = BEGIN_NS + random.next_u64() % 1_000_000_000;
-        let variable = |(name, value): &(String, String)| ended(&format!("{name}={value}"));
+        let start_ns = BASE_TIME_NS + random.next_u64() % 1_000_000_000;
+        let variable =
+            |(name, value): &(String, String)| nul_terminated(&format!("{name}={value}"));
         Self {
             clock: Clock::new(random.next_u64()),
             random,
-            begin_ns,
-            arguments: settings.arguments.iter().map(|text| ended(text)).collect(),
+            start_ns,
+            arguments: settings
+                .arguments
+                .iter()
+                .map(|text| nul_terminated(text))
+                .collect(),
             environment: settings.environment.iter().map(variable).collect(),
-            time_max_ns: settings.time_max_ns,
-            memory_max: settings.memory_max,
+            time_limit_ns: settings.time_limit_ns,
+            memory_limit: settings.memory_limit,
             partial: [Vec::new(), Vec::new()],
             files: Files::new(),
             input: Vec::new(),
@@ -137,7 +142,7 @@ impl System {
     }
 
     /// Appends bytes to the program's standard input.
-    pub fn give(&mut self, bytes: &[u8]) {
+    pub fn push_stdin(&mut self, bytes: &[u8]) {
         self.input.extend_from_slice(bytes);
     }
 
@@ -148,12 +153,12 @@ impl System {
 
     /// Ends the run if it has exceeded the memory, output or time limit.
     pub fn check_limits(&mut self, memory: &impl Memory) {
-        if memory.size() > self.memory_max {
-            self.finish(End::MemoryFull);
-        } else if self.output.len() > OUTPUT_MAX {
-            self.finish(End::OutputFull);
-        } else if self.clock.now_ns() > self.time_max_ns {
-            self.finish(End::TimeOver);
+        if memory.size() > self.memory_limit {
+            self.finish(End::MemoryLimit);
+        } else if self.output.len() > MAX_OUTPUT_BYTES {
+            self.finish(End::OutputLimit);
+        } else if self.clock.now_ns() > self.time_limit_ns {
+            self.finish(End::TimeLimit);
         }
     }
 
@@ -183,26 +188,32 @@ impl System {
     }
 
     /// Implements `args_sizes_get` and `environ_sizes_get`.
-    pub fn list_sizes(&self, of: List, memory: &mut impl Memory, count: u32, size: u32) -> u32 {
-        let list = self.list(of);
-        memory.write_u32(count, length(list.len()));
-        memory.write_u32(size, length(list.iter().map(Vec::len).sum()));
+    pub fn list_sizes(&self, which: List, memory: &mut impl Memory, count: u32, size: u32) -> u32 {
+        let list = self.list(which);
+        memory.write_u32(count, length_u32(list.len()));
+        memory.write_u32(size, length_u32(list.iter().map(Vec::len).sum()));
         SUCCESS
     }
 
     /// Implements `args_get` and `environ_get`.
-    pub fn list_get(&self, of: List, memory: &mut impl Memory, places: u32, texts: u32) -> u32 {
-        let mut at = texts;
-        for (nth, text) in (0..).zip(self.list(of)) {
-            memory.write_u32(places.wrapping_add(4 * nth), at);
+    pub fn list_get(
+        &self,
+        which: List,
+        memory: &mut impl Memory,
+        pointers: u32,
+        buffer: u32,
+    ) -> u32 {
+        let mut at = buffer;
+        for (nth, text) in (0..).zip(self.list(which)) {
+            memory.write_u32(pointers.wrapping_add(4 * nth), at);
             memory.write(at, text);
-            at = at.wrapping_add(length(text.len()));
+            at = at.wrapping_add(length_u32(text.len()));
         }
         SUCCESS
     }
 
-    fn list(&self, of: List) -> &[Vec<u8>] {
-        match of {
+    fn list(&self, which: List) -> &[Vec<u8>] {
+        match which {
             List::Arguments => &self.arguments,
             List::Environment => &self.environment,
         }
@@ -210,9 +221,9 @@ impl System {
 
     /// Reads a clock. Clock 0 is the wall clock, and all others count from the start of the run.
     pub fn clock_time_get(&mut self, memory: &mut impl Memory, clock: u32, at: u32) -> u32 {
-        let now = self.clock.look();
-        let begin = if clock == 0 { self.begin_ns } else { 0 };
-        memory.write_u64(at, begin.saturating_add(now));
+        let now = self.clock.read();
+        let base = if clock == 0 { self.start_ns } else { 0 };
+        memory.write_u64(at, base.saturating_add(now));
         SUCCESS
     }
 
@@ -224,7 +235,7 @@ impl System {
 
     /// The wall-clock time in nanoseconds since the Unix epoch.
     const fn time_of_day(&self) -> u64 {
-        self.begin_ns.saturating_add(self.clock.now_ns())
+        self.start_ns.saturating_add(self.clock.now_ns())
     }
 
     /// Fills a buffer from the seeded RNG.
@@ -240,9 +251,14 @@ impl System {
 
     /// Sleeps until the earliest timeout. Go calls this when all goroutines are blocked. Files are
     /// always ready.
-    pub fn poll_oneoff(&mut self, memory: &mut impl Memory, ask: [u32; 3], told: u32) -> u32 {
-        let [subscriptions, events, count] = ask;
-        if count > LIST_MAX {
+    pub fn poll_oneoff(
+        &mut self,
+        memory: &mut impl Memory,
+        request: [u32; 3],
+        result_ptr: u32,
+    ) -> u32 {
+        let [subscriptions, events, count] = request;
+        if count > MAX_LIST_LEN {
             return INVALID;
         }
         let mut wait: Option<u64> = None;
@@ -264,13 +280,13 @@ impl System {
         if let Some(ns) = wait.filter(|ns| *ns > 0) {
             self.clock.sleep(ns);
         }
-        memory.write_u32(told, count);
+        memory.write_u32(result_ptr, count);
         SUCCESS
     }
 
-    /// `sched_yield`: see [`Clock::offer`].
+    /// `sched_yield`: see [`Clock::yield_now`].
     pub fn sched_yield(&mut self) -> u32 {
-        self.clock.offer();
+        self.clock.yield_now();
         SUCCESS
     }
 }
@@ -285,12 +301,12 @@ pub enum List {
 }
 
 /// Encodes a NUL-terminated string, dropping any interior NUL bytes.
-fn ended(text: &str) -> Vec<u8> {
+fn nul_terminated(text: &str) -> Vec<u8> {
     let bytes = text.bytes().filter(|byte| *byte != 0);
     bytes.chain([0]).collect()
 }
 
-fn length(bytes: usize) -> u32 {
+fn length_u32(bytes: usize) -> u32 {
     u32::try_from(bytes).unwrap_or(u32::MAX)
 }
 
@@ -304,15 +320,15 @@ mod tests {
             seed: 7,
             arguments: vec!["raft.test".to_owned(), "-test.v".to_owned()],
             environment: vec![("RAFTKIT_DELAY".to_owned(), "20000".to_owned())],
-            time_max_ns: 1_000_000_000,
-            memory_max: 1_024,
+            time_limit_ns: 1_000_000_000,
+            memory_limit: 1_024,
         };
         (System::new(&settings), vec![0; 512])
     }
 
     fn text(memory: &[u8], at: u32) -> String {
         let bytes = memory[at as usize..].iter().take_while(|byte| **byte != 0);
-        String::from_utf8(bytes.copied().collect()).expect("text")
+        String::from_utf8(bytes.copied().collect()).expect("output should be UTF-8")
     }
 
     #[test]
@@ -332,9 +348,9 @@ mod tests {
         let mut print = |system: &mut System, text: &[u8]| {
             memory.write(100, text);
             memory.write_u32(0, 100);
-            memory.write_u32(4, length(text.len()));
+            memory.write_u32(4, length_u32(text.len()));
             assert_eq!(system.fd_write(&mut memory, 1, [0, 1], 8), Ok(()));
-            assert_eq!(memory.read_u32(8), length(text.len()));
+            assert_eq!(memory.read_u32(8), length_u32(text.len()));
         };
         print(&mut system, b"one\ntw");
         let mut line = vec![0; 64];
@@ -342,7 +358,7 @@ mod tests {
         system.trace(&line, 0, 9);
         print(&mut system, b"o\nthree");
         system.finish(End::Exit(0));
-        let output = String::from_utf8(system.take_output()).expect("text");
+        let output = String::from_utf8(system.take_output()).expect("output should be UTF-8");
         assert_eq!(output, "one\n{\"us\":0,\"id\":3}\ntwo\nthree\n");
         assert_eq!(system.end(), Some(&End::Exit(0)));
     }
@@ -374,15 +390,15 @@ mod tests {
         assert_eq!(system.end(), None);
         system.clock.sleep(2_000_000_000);
         system.check_limits(&memory);
-        assert_eq!(system.end(), Some(&End::TimeOver));
+        assert_eq!(system.end(), Some(&End::TimeLimit));
         let (mut other, _) = self::system();
         memory.resize(2_000, 0);
         other.check_limits(&memory);
-        assert_eq!(other.end(), Some(&End::MemoryFull));
+        assert_eq!(other.end(), Some(&End::MemoryLimit));
         let (mut printer, memory) = self::system();
-        printer.output.resize(OUTPUT_MAX + 1, b'\n');
+        printer.output.resize(MAX_OUTPUT_BYTES + 1, b'\n');
         printer.check_limits(&memory);
-        assert_eq!(printer.end(), Some(&End::OutputFull));
+        assert_eq!(printer.end(), Some(&End::OutputLimit));
     }
 
     #[test]
@@ -411,8 +427,8 @@ mod tests {
                     seed,
                     arguments: Vec::new(),
                     environment: Vec::new(),
-                    time_max_ns: 0,
-                    memory_max: 0,
+                    time_limit_ns: 0,
+                    memory_limit: 0,
                 };
                 system = System::new(&settings);
             }

@@ -8,7 +8,7 @@
 
 use std::process::ExitCode;
 
-use scenario::{Place, Scenario, check};
+use scenario::{Scenario, Section, check};
 use types::frame::Frame;
 
 fn main() -> ExitCode {
@@ -16,27 +16,27 @@ fn main() -> ExitCode {
     let mut code = ExitCode::SUCCESS;
     for file in files {
         println!("{file}");
-        if let Err(fault) = try_out(&file) {
-            println!("{fault}");
+        if let Err(error) = check_file(&file) {
+            println!("{error}");
             code = ExitCode::FAILURE;
         }
     }
     code
 }
 
-fn try_out(file: &str) -> Result<(), String> {
+fn check_file(file: &str) -> Result<(), String> {
     let text = std::fs::read_to_string(file).map_err(|error| error.to_string())?;
     let scenario = Scenario::read(file, &text).map_err(|error| error.to_string())?;
     check(&scenario, mutants::RULE_REGISTRIES, |place, frame| {
-        show(place, &frame);
+        print_frame(place, &frame);
     })
-    .map_err(|faults| {
-        let lines = faults.iter().map(|fault| format!("  {fault}"));
+    .map_err(|errors| {
+        let lines = errors.iter().map(|err| format!("  {err}"));
         lines.collect::<Vec<_>>().join("\n")
     })
 }
 
-fn show(place: Place, frame: &Frame) {
+fn print_frame(place: Section, frame: &Frame) {
     println!("  {place}, at {} ms", frame.now.get() / 1_000);
     for store in &frame.stores {
         let entries = store.entries.iter();

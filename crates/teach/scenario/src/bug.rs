@@ -13,7 +13,7 @@ use symptoms::{Demo, FIRST_SEED, Step, Target};
 use types::{
     action::Action,
     codec,
-    frame::{FactFrame, Frame, Life},
+    frame::{FactFrame, Frame, ProcessStatus},
     id::{MAX_SAFE, StoreId},
     link::LinkPlan,
     raft::Role,
@@ -32,11 +32,11 @@ const STEP_PAUSE_MS: u64 = 2_000;
 /// Time allowed for a cluster to settle, in virtual milliseconds.
 pub const SETTLE_MS: u64 = 20_000;
 /// Time before the first step, in virtual milliseconds.
-const BEGIN_MS: u64 = 2_000;
+const WARMUP_MS: u64 = 2_000;
 /// Time after the last step, in virtual milliseconds. An invariant violation cuts it short.
-const END_MS: u64 = 4_000;
+const COOLDOWN_MS: u64 = 4_000;
 /// Number of seeds tried when searching for another schedule.
-const SEEDS: u64 = 30;
+const MAX_SEED_ATTEMPTS: u64 = 30;
 /// An alternative schedule must violate the invariant by this time.
 const VIOLATION_DEADLINE: VirtualTime = VirtualTime::new(10_000 * US_PER_MS);
 
@@ -46,23 +46,23 @@ const VIOLATION_DEADLINE: VirtualTime = VirtualTime::new(10_000 * US_PER_MS);
 /// # Errors
 ///
 /// Returns [`RunError::Recording`] if the recording cannot be decoded or replayed.
-pub fn show(
+pub fn run_until_visible(
     demo: &Demo,
     has_bug: bool,
     rule_registries: RuleRegistries,
 ) -> Result<(Recording, Option<Violation>), RunError> {
-    let (mut run, violation) = carry_out(demo, has_bug, rule_registries);
-    let failed = |error: &dyn std::fmt::Display| RunError::Recording {
+    let (mut run, violation) = run_demo(demo, has_bug, rule_registries);
+    let to_run_error = |error: &dyn std::fmt::Display| RunError::Recording {
         reason: error.to_string(),
     };
-    let recording = Recording::decode(run.sim.recording()).map_err(|error| failed(&error))?;
+    let recording = Recording::decode(run.sim.recording()).map_err(|error| to_run_error(&error))?;
     let Some(violation) = violation else {
         return Ok((recording, None));
     };
     let mut playback = Playback::<Server>::new(recording.clone(), rule_registries);
     let (event, now) = (violation.moment.event, None);
-    let there = playback.go(Goal::Event { event, now });
-    there.map_err(|error| failed(&error))?;
+    let result = playback.seek(Goal::Event { event, now });
+    result.map_err(|error| to_run_error(&error))?;
     Ok((playback.excerpt().unwrap_or(recording), Some(violation)))
 }
 
@@ -81,8 +81,8 @@ pub fn record(
         sees: Vec::new(),
         ..demo.clone()
     };
-    let mut run = BugRun::of(&demo, has_bug, rule_registries);
-    run.sim.run_ms(END_MS);
+    let mut run = BugRun::from_demo(&demo, has_bug, rule_registries);
+    run.sim.run_ms(COOLDOWN_MS);
     Recording::decode(run.sim.recording()).map_err(|error| RunError::Recording {
         reason: error.to_string(),
     })
@@ -90,24 +90,24 @@ pub fn record(
 
 /// Returns the first fact that differs between two runs, ignoring the bug injection itself.
 #[must_use]
-pub fn first_difference(one: &[Frame], other: &[Frame]) -> Option<Difference> {
-    let facts = |film: &[Frame]| {
-        let facts = film.iter().flat_map(|frame| frame.facts.clone());
+pub fn first_difference(left: &[Frame], right: &[Frame]) -> Option<Difference> {
+    let facts = |frames: &[Frame]| {
+        let facts = frames.iter().flat_map(|frame| frame.facts.clone());
         let is_injection =
             |fact: &FactFrame| matches!(fact.fact.body, FactBody::RulesChanged { .. });
         let facts = facts.filter(|fact| !is_injection(fact));
         facts.collect::<Vec<FactFrame>>()
     };
-    let (mut one, mut other) = (facts(one).into_iter(), facts(other).into_iter());
+    let (mut left, mut right) = (facts(left).into_iter(), facts(right).into_iter());
     loop {
-        let pair = [one.next(), other.next()];
+        let pair = [left.next(), right.next()];
         match &pair {
             [None, None] => return None,
-            [Some(one), Some(other)]
-                if (one.at, one.store) == (other.at, other.store)
-                    && one.fact.body == other.fact.body => {}
-            [one, other] => {
-                let times = one.iter().chain(other).map(|fact| fact.at);
+            [Some(left), Some(right)]
+                if (left.at, left.store) == (right.at, right.store)
+                    && left.fact.body == right.fact.body => {}
+            [left, right] => {
+                let times = left.iter().chain(right).map(|fact| fact.at);
                 let at = times.min().unwrap_or_default();
                 let facts = pair.map(|fact| fact.filter(|fact| fact.at == at));
                 return Some(Difference { at, facts });
@@ -116,13 +116,13 @@ pub fn first_difference(one: &[Frame], other: &[Frame]) -> Option<Difference> {
     }
 }
 
-fn carry_out(
+fn run_demo(
     demo: &Demo,
     has_bug: bool,
     rule_registries: RuleRegistries,
 ) -> (BugRun, Option<Violation>) {
-    let mut run = BugRun::of(demo, has_bug, rule_registries);
-    run.run_until_effect(END_MS);
+    let mut run = BugRun::from_demo(demo, has_bug, rule_registries);
+    run.run_until_effect(COOLDOWN_MS);
     let violation = run.sim.conductor().violation().cloned();
     (run, violation)
 }
@@ -130,50 +130,48 @@ fn carry_out(
 /// Searches the following seeds for a schedule that violates the same invariant, and drops the
 /// steps that are not needed to reproduce it. Returns `None` if no such seed is found.
 #[must_use]
-pub fn other_schedule(
+pub fn find_other_schedule(
     demo: &Demo,
     invariant: Invariant,
     rule_registries: RuleRegistries,
 ) -> Option<Demo> {
-    let breaks = |demo: &Demo| {
-        let (_, violation) = carry_out(demo, true, rule_registries);
-        violation
-            .is_some_and(|one| one.invariant == invariant && one.moment.at <= VIOLATION_DEADLINE)
+    let violates = |demo: &Demo| {
+        let (_, violation) = run_demo(demo, true, rule_registries);
+        violation.is_some_and(|v| v.invariant == invariant && v.moment.at <= VIOLATION_DEADLINE)
     };
-    let with_seed = |nth| Demo {
-        seed: demo.seed.saturating_add(nth) % MAX_SAFE,
+    let with_seed = |index| Demo {
+        seed: demo.seed.saturating_add(index) % MAX_SAFE,
         ..demo.clone()
     };
-    let mut found = (1..=SEEDS).map(with_seed).find(breaks)?;
-    let mut nth = 0;
-    while nth < found.steps.len() {
+    let mut found = (1..=MAX_SEED_ATTEMPTS).map(with_seed).find(violates)?;
+    let mut index = 0;
+    while index < found.steps.len() {
         let mut shorter = found.clone();
-        shorter.steps.remove(nth);
-        if breaks(&shorter) {
+        shorter.steps.remove(index);
+        if violates(&shorter) {
             found = shorter;
         } else {
-            nth += 1;
+            index += 1;
         }
     }
     Some(found)
 }
 
 /// Returns a `RemovePeer` step for each follower.
-fn removals(frame: &Frame) -> impl Iterator<Item = OperatorStep> {
-    let first = leader(frame);
+fn follower_removals(frame: &Frame) -> impl Iterator<Item = OperatorStep> {
+    let leader_id = current_leader(frame);
     let peers = frame.region.peers.iter();
-    let followers = peers.filter(move |peer| Some(peer.store) != first);
+    let followers = peers.filter(move |peer| Some(peer.store) != leader_id);
     followers.map(|peer| OperatorStep::RemovePeer { peer: *peer })
 }
 
 /// Returns the running leader with the highest term.
 #[must_use]
-pub fn leader(frame: &Frame) -> Option<StoreId> {
-    let leads = frame
-        .stores
-        .iter()
-        .filter(|store| store.role == Role::Leader && matches!(store.life, Life::Up | Life::Late));
-    leads.max_by_key(|store| store.term).map(|store| store.id)
+pub fn current_leader(frame: &Frame) -> Option<StoreId> {
+    let leaders = frame.stores.iter().filter(|store| {
+        store.role == Role::Leader && matches!(store.life, ProcessStatus::Up | ProcessStatus::Late)
+    });
+    leaders.max_by_key(|store| store.term).map(|store| store.id)
 }
 
 /// Runs the steps of a demo on a cluster configured like the page's.
@@ -183,7 +181,7 @@ pub struct BugRun {
     store: StoreId,
     written: u64,
     /// Seed for random pauses between steps, or `None` to pause for `STEP_PAUSE_MS`.
-    pauses: Option<u64>,
+    pause_seed: Option<u64>,
     /// Conditions under which the bug's effect is visible. Empty until the last step needed to
     /// trigger the bug.
     sees: Vec<Condition>,
@@ -192,18 +190,18 @@ pub struct BugRun {
 
 impl BugRun {
     /// Creates a cluster and runs all steps of the demo.
-    fn of(demo: &Demo, has_bug: bool, rule_registries: RuleRegistries) -> Self {
-        let mut run = Self::new(demo, has_bug, demo.seed, rule_registries, BEGIN_MS);
-        run.pauses = (demo.seed != FIRST_SEED).then_some(demo.seed);
+    fn from_demo(demo: &Demo, has_bug: bool, rule_registries: RuleRegistries) -> Self {
+        let mut run = Self::new(demo, has_bug, demo.seed, rule_registries, WARMUP_MS);
+        run.pause_seed = (demo.seed != FIRST_SEED).then_some(demo.seed);
         // Trailing writes only show that the effect persists.
         let last = demo.steps.iter().rposition(|step| *step != Step::Write);
-        for (nth, step) in demo.steps.iter().enumerate() {
-            if nth == last.unwrap_or_default() {
+        for (index, step) in demo.steps.iter().enumerate() {
+            if index == last.unwrap_or_default() {
                 let sees = demo.sees.iter().cloned().map(Condition::try_from);
                 run.sees = sees.filter_map(Result::ok).collect();
             }
-            run.carry_out(*step);
-            if !run.sees.is_empty() && run.is_over() {
+            run.run_step(*step);
+            if !run.sees.is_empty() && run.is_finished() {
                 break;
             }
         }
@@ -224,7 +222,7 @@ impl BugRun {
         begin_ms: u64,
     ) -> Self {
         // Only a changed membership needs stores without a replica.
-        let moves = |step: &Step| {
+        let changes_membership = |step: &Step| {
             use Step::{Add, Remove, RemoveLeader, RemoveTwo, RemoveUnheard};
             matches!(
                 step,
@@ -236,43 +234,47 @@ impl BugRun {
             seed,
             scheduler: true,
             replicas: 3,
-            stores: if demo.steps.iter().any(moves) { 5 } else { 3 },
+            stores: if demo.steps.iter().any(changes_membership) {
+                5
+            } else {
+                3
+            },
             ..Settings::default()
         };
         config.host.catch_panics = true;
         let mut sim = Simulation::with_setup(config, rule_registries);
-        sim.conductor_mut().watch();
+        sim.conductor_mut().enable_invariant_checks();
         sim.run_ms(begin_ms);
-        let mut shown = Self {
+        let mut run = Self {
             sim,
             store: StoreId::new(1),
             written: 0,
-            pauses: None,
+            pause_seed: None,
             sees: Vec::new(),
             progress: Progress::default(),
         };
-        shown.sim.run_until_condition(SETTLE_MS, |sim| {
-            leader(&sim.conductor_mut().frame()).is_some()
+        run.sim.run_until_condition(SETTLE_MS, |sim| {
+            current_leader(&sim.conductor_mut().frame()).is_some()
         });
-        let frame = shown.frame();
-        let leader = leader(&frame).expect("a quiet cluster has a leader");
+        let frame = run.frame();
+        let leader = current_leader(&frame).expect("no leader was elected");
         let mut followers = frame.region.peers.iter().map(|peer| peer.store);
-        shown.store = match demo.target {
+        run.store = match demo.target {
             Target::Leader => leader,
             Target::Follower => followers
                 .find(|store| *store != leader)
-                .expect("three peers"),
+                .expect("no follower"),
         };
-        let target = shown.store;
+        let target = run.store;
         for store in frame.stores.iter().map(|store| store.id) {
             // The run without the bug also gets a `Rule` action, so both runs have identical events
             // until the bug takes effect.
             if demo.is_everywhere || store == target {
                 let name = has_bug.then(|| demo.bug.clone());
-                shown.act(Action::Rule { store, name });
+                run.act(Action::Rule { store, name });
             }
         }
-        shown
+        run
     }
 
     /// Returns the current frame.
@@ -286,23 +288,23 @@ impl BugRun {
     }
 
     /// Performs the user actions for `step`, then pauses.
-    pub fn carry_out(&mut self, step: Step) {
+    pub fn run_step(&mut self, step: Step) {
         let (store, frame) = (self.store, self.frame());
         let region = frame.region.id;
-        let first = leader(&frame);
+        let leader_id = current_leader(&frame);
         let operator = |request| vec![Action::Operator { request }];
         let admin = |store: StoreId, command| {
             let request = AdminRequest { region, command };
             vec![Action::Admin { store, request }]
         };
-        let put = |nth, via| {
-            let command = Command::put(format!("k{nth}"), format!("v{}", self.written + nth));
+        let put = |index, via| {
+            let command = Command::put(format!("k{index}"), format!("v{}", self.written + index));
             Action::Submit { command, via }
         };
         let actions = match step {
             Step::Crash => vec![Action::Crash { store }],
             Step::Restart => vec![Action::Start { store }],
-            Step::CrashLeader => first
+            Step::CrashLeader => leader_id
                 .map(|store| Action::Crash { store })
                 .into_iter()
                 .collect(),
@@ -314,8 +316,8 @@ impl BugRun {
                 }]
             }
             Step::Heal => vec![Action::Heal],
-            Step::Write => (1..=3).map(|nth| put(nth, None)).collect(),
-            Step::WriteHere => (1..=6).map(|nth| put(nth, Some(store))).collect(),
+            Step::Write => (1..=3).map(|index| put(index, None)).collect(),
+            Step::WriteHere => (1..=6).map(|index| put(index, Some(store))).collect(),
             Step::ReadHere => {
                 let command = Command::get("k1");
                 vec![Action::Submit {
@@ -323,25 +325,25 @@ impl BugRun {
                     via: Some(store),
                 }]
             }
-            Step::Compact => first.map_or_else(Vec::new, |leader| {
+            Step::Compact => leader_id.map_or_else(Vec::new, |leader| {
                 admin(leader, AdminCommand::CompactLog { keep: 0 })
             }),
             Step::FillDisk => vec![Action::FillDisk { store, full: true }],
             Step::FreeDisk => vec![Action::FillDisk { store, full: false }],
             Step::Campaign => admin(store, AdminCommand::Campaign),
-            Step::HoldVote => self.hold_vote(&frame, first),
+            Step::HoldVote => self.hold_vote(&frame, leader_id),
             Step::Lead => frame.region.peer_on(store).map_or_else(Vec::new, |peer| {
                 let command = AdminCommand::TransferLeader { to: peer.id };
-                admin(first.unwrap_or(store), command)
+                admin(leader_id.unwrap_or(store), command)
             }),
-            Step::RemoveUnheard => return self.remove_unheard(&frame),
+            Step::RemoveUnheard => return self.remove_and_isolate_leader(&frame),
             Step::Remove => operator(OperatorRequest::RemovePeer { region, store }),
-            Step::RemoveLeader => first.map_or_else(Vec::new, |store| {
+            Step::RemoveLeader => leader_id.map_or_else(Vec::new, |store| {
                 operator(OperatorRequest::RemovePeer { region, store })
             }),
-            Step::RemoveTwo => removals(&frame)
+            Step::RemoveTwo => follower_removals(&frame)
                 .map(AdminCommand::Step)
-                .flat_map(|command| admin(first.unwrap_or(store), command))
+                .flat_map(|command| admin(leader_id.unwrap_or(store), command))
                 .collect(),
             Step::Add => operator(OperatorRequest::AddPeer { region, store }),
             Step::Split => operator(OperatorRequest::Split { region, key: None }),
@@ -362,7 +364,7 @@ impl BugRun {
         };
         let clogged = LinkPlan {
             clogged: true,
-            ..LinkPlan::of(self.sim.conductor().settings())
+            ..LinkPlan::from_settings(self.sim.conductor().settings())
         };
         let stores = frame.stores.iter().map(|store| store.id);
         let others = stores.filter(|other| ![store, leader].contains(other));
@@ -385,8 +387,8 @@ impl BugRun {
     }
 
     fn pause_between_steps(&mut self) {
-        let drawn = |seed| 100 + codec::hash_of(&(seed, self.written)) % 900;
-        let ms = self.pauses.map_or(STEP_PAUSE_MS, drawn);
+        let random_pause = |seed| 100 + codec::hash_of(&(seed, self.written)) % 900;
+        let ms = self.pause_seed.map_or(STEP_PAUSE_MS, random_pause);
         match self.sees.is_empty() {
             true => self.sim.run_ms(ms),
             false => self.run_until_effect(ms),
@@ -396,22 +398,22 @@ impl BugRun {
     /// Runs for up to `ms`, stopping at an invariant violation or when the bug's effect is visible.
     fn run_until_effect(&mut self, ms: u64) {
         let end = self.sim.conductor().now().plus(ms * US_PER_MS);
-        while self.sim.conductor().now() < end && !self.is_over() {
+        while self.sim.conductor().now() < end && !self.is_finished() {
             self.sim.run_ms(5);
         }
     }
 
-    fn is_over(&mut self) -> bool {
+    fn is_finished(&mut self) -> bool {
         if self.sees.is_empty() {
             return self.sim.conductor().violation().is_some();
         }
         let frame = self.frame();
-        self.progress.have_held(&self.sees, &frame)
+        self.progress.all_satisfied(&self.sees, &frame)
     }
 
     /// Makes the leader remove itself, then isolates it so that its last messages are lost.
-    fn remove_unheard(&mut self, frame: &Frame) {
-        let Some(peer) = leader(frame).and_then(|store| frame.region.peer_on(store)) else {
+    fn remove_and_isolate_leader(&mut self, frame: &Frame) {
+        let Some(peer) = current_leader(frame).and_then(|store| frame.region.peer_on(store)) else {
             return;
         };
         let command = AdminCommand::Step(OperatorStep::RemovePeer { peer });
@@ -425,9 +427,9 @@ impl BugRun {
             if frame
                 .stores
                 .iter()
-                .all(|one| one.id != store || one.peer.is_none())
+                .all(|node| node.id != store || node.peer.is_none())
             {
-                let others = frame.stores.iter().map(|one| one.id);
+                let others = frame.stores.iter().map(|node| node.id);
                 let others = others.filter(|other| *other != store).collect();
                 self.act(Action::Partition {
                     groups: vec![vec![store], others],

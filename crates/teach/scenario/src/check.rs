@@ -10,7 +10,7 @@ use crate::{Changes, Condition, Line, Run, RunError, Scenario};
 
 /// A section of a scenario file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Place {
+pub enum Section {
     /// The `before` script.
     Before,
     /// A step, numbered from 1.
@@ -19,11 +19,11 @@ pub enum Place {
     After,
 }
 
-impl fmt::Display for Place {
+impl fmt::Display for Section {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Before => f.write_str("before"),
-            Self::Step(nth) => write!(f, "step {nth}"),
+            Self::Step(index) => write!(f, "step {index}"),
             Self::After => f.write_str("after"),
         }
     }
@@ -36,7 +36,7 @@ pub enum CheckError {
     #[error("{place}: {error}")]
     Run {
         /// The section that contains the failing line.
-        place: Place,
+        place: Section,
         /// The underlying error.
         error: RunError,
     },
@@ -44,7 +44,7 @@ pub enum CheckError {
     #[error("{place}: {condition:?} held before the step began")]
     Early {
         /// The affected step.
-        place: Place,
+        place: Section,
         /// The source text of the condition.
         condition: String,
     },
@@ -52,7 +52,7 @@ pub enum CheckError {
     #[error("{place}: {violation}")]
     Broken {
         /// The last section that ran on the affected cluster.
-        place: Place,
+        place: Section,
         /// A description of the violation.
         violation: String,
     },
@@ -60,7 +60,7 @@ pub enum CheckError {
     #[error("{place}: {instruction:?} changes nothing")]
     NoEffect {
         /// The section that contains the instruction.
-        place: Place,
+        place: Section,
         /// The source text of the instruction.
         instruction: String,
     },
@@ -80,10 +80,10 @@ enum Part<'a> {
 /// The parts that run on one cluster, up to the next restart.
 struct Segment<'a> {
     settings: Settings,
-    parts: Vec<(Place, Part<'a>)>,
+    parts: Vec<(Section, Part<'a>)>,
 }
 
-/// Runs and validates a scenario. Calls `watch` with each section and its final frame.
+/// Runs and validates a scenario. Calls `on_section_end` with each section and its final frame.
 ///
 /// # Errors
 ///
@@ -92,27 +92,27 @@ struct Segment<'a> {
 pub fn check(
     scenario: &Scenario,
     rule_registries: RuleRegistries,
-    mut watch: impl FnMut(Place, Frame),
+    mut on_section_end: impl FnMut(Section, Frame),
 ) -> Result<(), Vec<CheckError>> {
     let mut without_effect = BTreeSet::new();
     let mut needed = BTreeSet::new();
     for segment in segments(scenario) {
         let mut run = Run::new(segment.settings, rule_registries);
-        for (nth, (place, part)) in segment.parts.iter().enumerate() {
+        for (index, (place, part)) in segment.parts.iter().enumerate() {
             if let Part::Line(Line::Do(instruction)) = part {
-                let name = (*place, nth);
-                let rest = &segment.parts[nth + 1..];
+                let name = (*place, index);
+                let rest = &segment.parts[index + 1..];
                 if !needed.contains(&name) && !passes(run.clone(), rest) {
                     needed.insert(name);
                 } else if !needed.contains(&name) {
                     without_effect.insert((name, instruction.text.clone()));
                 }
             }
-            part.carry_out(*place, &mut run)
+            part.execute(*place, &mut run)
                 .map_err(|error| vec![error])?;
-            let next = segment.parts.get(nth + 1);
+            let next = segment.parts.get(index + 1);
             if next.is_none_or(|(next, _)| next != place) {
-                watch(*place, run.frame());
+                on_section_end(*place, run.frame());
             }
         }
         segment
@@ -131,53 +131,53 @@ pub fn check(
     }
 }
 
-fn passes(mut run: Run, parts: &[(Place, Part<'_>)]) -> bool {
+fn passes(mut run: Run, parts: &[(Section, Part<'_>)]) -> bool {
     parts
         .iter()
-        .all(|(place, part)| part.carry_out(*place, &mut run).is_ok())
+        .all(|(place, part)| part.execute(*place, &mut run).is_ok())
 }
 
 fn segments(scenario: &Scenario) -> Vec<Segment<'_>> {
-    let begin = |changes: &Changes| Segment {
+    let new_segment = |changes: &Changes| Segment {
         settings: scenario
             .settings(changes)
-            .expect("they were checked when the file was read"),
+            .expect("settings were validated during parsing"),
         parts: { scenario.before.iter() }
-            .map(|line| (Place::Before, Part::Line(line)))
+            .map(|line| (Section::Before, Part::Line(line)))
             .collect(),
     };
-    let mut segments = vec![begin(&Changes::new())];
-    for (nth, step) in (1..).zip(&scenario.steps) {
+    let mut segments = vec![new_segment(&Changes::new())];
+    for (index, step) in (1..).zip(&scenario.steps) {
         if let Some(changes) = &step.restart {
-            segments.push(begin(changes));
+            segments.push(new_segment(changes));
         }
-        let place = Place::Step(nth);
+        let place = Section::Step(index);
         let setup = step.setup.iter().map(Part::Line);
         let todo = step.todo.iter().map(Part::Line);
         let parts = setup.chain([Part::NotYet(&step.until)]).chain(todo);
         let parts = parts.chain([Part::Until(&step.until), Part::Expect(&step.expect)]);
-        let last = segments.last_mut().expect("there is a first one");
+        let last = segments.last_mut().expect("segments is not empty");
         last.parts.extend(parts.map(|part| (place, part)));
     }
     let after = scenario.after.iter().map(Part::Line);
     segments[0]
         .parts
-        .extend(after.map(|part| (Place::After, part)));
+        .extend(after.map(|part| (Section::After, part)));
     segments
 }
 
 impl Part<'_> {
-    fn carry_out(self, place: Place, run: &mut Run) -> Result<(), CheckError> {
-        let failed = |error| CheckError::Run { place, error };
+    fn execute(self, place: Section, run: &mut Run) -> Result<(), CheckError> {
+        let to_check_error = |error| CheckError::Run { place, error };
         match self {
-            Part::Line(line) => run.carry_out(line).map_err(failed),
-            Part::Until(conditions) => run.wait(conditions).map_err(failed),
+            Part::Line(line) => run.execute(line).map_err(to_check_error),
+            Part::Until(conditions) => run.wait(conditions).map_err(to_check_error),
             Part::Expect(lines) => {
                 let mut copy = run.clone();
                 let mut lines = lines.iter();
                 lines
-                    .try_for_each(|line| copy.carry_out(line))
-                    .map_err(failed)
+                    .try_for_each(|line| copy.execute(line))
+                    .map_err(to_check_error)
             }
             Part::NotYet(conditions) => {
                 let frame = run.frame();
@@ -207,7 +207,10 @@ impl Segment<'_> {
         if self.parts.iter().any(|(_, part)| part.expects_violation()) {
             return Ok(());
         }
-        let place = self.parts.last().map_or(Place::Before, |(place, _)| *place);
+        let place = self
+            .parts
+            .last()
+            .map_or(Section::Before, |(place, _)| *place);
         let violation = match (&frame.checks.broken, &frame.checks.history.verdict) {
             (Some(broken), _) => format!("{} at {}", broken.invariant, broken.store),
             (None, HistoryVerdict::Linearizable) => return Ok(()),

@@ -6,8 +6,8 @@
 use serde::{Deserialize, Deserializer};
 use types::{
     frame::{
-        Frame, Holder, Life, MessageDetail, MessageFrame, OperationFrame, OperationState,
-        StoreFrame,
+        Frame, HoldReason, MessageDetail, MessageFrame, OperationFrame, OperationState,
+        ProcessStatus, StoreFrame,
     },
     id::{RegionId, StoreId},
     raft::{MessageKind, Role},
@@ -18,8 +18,9 @@ use types::{
 };
 
 use crate::parse::{
-    Bound, Comparison, SyntaxError, compared, duration_ms, groups, link, number, one_of, read_line,
-    region, store, stores,
+    Bound, Comparison, SyntaxError, deserialize_line, parse_any_of, parse_duration_ms,
+    parse_groups, parse_link, parse_number, parse_region, parse_store, parse_stores,
+    split_comparison,
 };
 
 /// Timeout for a condition without a `within` clause, in virtual milliseconds.
@@ -31,14 +32,14 @@ pub struct Condition {
     /// The source text.
     pub text: String,
     /// How long the condition must hold continuously, in virtual milliseconds.
-    pub lasts_ms: u64,
+    pub hold_ms: u64,
     /// Timeout, in virtual milliseconds.
-    pub limit_ms: u64,
-    test: Test,
+    pub timeout_ms: u64,
+    test: Predicate,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-enum Test {
+enum Predicate {
     /// One of these stores is a running leader whose term satisfies the optional bound.
     Leads(Vec<StoreId>, Option<Bound>),
     /// The number of running leaders.
@@ -90,7 +91,7 @@ enum Test {
     /// One of these invariants was violated.
     Broken(Vec<Invariant>),
     /// A disjunction of conjunctions: `a and b or c`.
-    Any(Vec<Vec<Test>>),
+    Any(Vec<Vec<Predicate>>),
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -127,11 +128,11 @@ impl TryFrom<String> for Condition {
     type Error = SyntaxError;
 
     fn try_from(text: String) -> Result<Self, SyntaxError> {
-        match parts(&text) {
-            Ok((lasts_ms, limit_ms, test)) => Ok(Self {
+        match parse_condition(&text) {
+            Ok((hold_ms, timeout_ms, test)) => Ok(Self {
                 text,
-                lasts_ms,
-                limit_ms,
+                hold_ms,
+                timeout_ms,
                 test,
             }),
             Err(problem) => Err(SyntaxError {
@@ -144,44 +145,49 @@ impl TryFrom<String> for Condition {
 
 impl<'de> Deserialize<'de> for Condition {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        read_line(deserializer)
+        deserialize_line(deserializer)
     }
 }
 
 /// Parses `for 2 s: TEST within 30 s` into the duration, the timeout and the test.
-fn parts(text: &str) -> Result<(u64, u64, Test), String> {
-    let (text, limit_ms) = match text.rsplit_once(" within ") {
-        Some((text, limit)) => (text, duration_ms(limit)?),
+fn parse_condition(text: &str) -> Result<(u64, u64, Predicate), String> {
+    let (text, timeout_ms) = match text.rsplit_once(" within ") {
+        Some((text, limit)) => (text, parse_duration_ms(limit)?),
         None => (text, DEFAULT_TIMEOUT_MS),
     };
-    let (lasts_ms, text) = match text.strip_prefix("for ") {
+    let (hold_ms, text) = match text.strip_prefix("for ") {
         Some(rest) => {
             let (time, text) = rest
                 .split_once(':')
                 .ok_or("expected a colon after the duration")?;
-            (duration_ms(time)?, text)
+            (parse_duration_ms(time)?, text)
         }
         None => (0, text),
     };
-    Ok((lasts_ms, limit_ms, alternatives(text)?))
+    Ok((hold_ms, timeout_ms, parse_alternatives(text)?))
 }
 
 /// Parses `TEST and TEST or TEST`. `and` has higher precedence than `or`.
-fn alternatives(text: &str) -> Result<Test, String> {
-    let all = |text| split(text, " and ").into_iter().map(test).collect();
-    let groups = split(text, " or ").into_iter().map(all);
-    let groups: Vec<Vec<Test>> = groups.collect::<Result<_, String>>()?;
+fn parse_alternatives(text: &str) -> Result<Predicate, String> {
+    let all = |text| {
+        split_top_level(text, " and ")
+            .into_iter()
+            .map(parse_predicate)
+            .collect()
+    };
+    let groups = split_top_level(text, " or ").into_iter().map(all);
+    let groups: Vec<Vec<Predicate>> = groups.collect::<Result<_, String>>()?;
     Ok(match groups.concat().as_slice() {
         [only] => only.clone(),
-        _ => Test::Any(groups),
+        _ => Predicate::Any(groups),
     })
 }
 
 /// Splits `text` on `word`, except inside parentheses: `op(tea or milk)` is a single test.
-fn split<'a>(text: &'a str, word: &str) -> Vec<&'a str> {
+fn split_top_level<'a>(text: &'a str, word: &str) -> Vec<&'a str> {
     let (mut parts, mut begin, mut is_inside) = (Vec::new(), 0, false);
-    for (at, letter) in text.char_indices() {
-        is_inside = letter == '(' || (is_inside && letter != ')');
+    for (at, ch) in text.char_indices() {
+        is_inside = ch == '(' || (is_inside && ch != ')');
         if !is_inside && at >= begin && text[at..].starts_with(word) {
             parts.push(text[begin..at].trim());
             begin = at + word.len();
@@ -191,10 +197,10 @@ fn split<'a>(text: &'a str, word: &str) -> Vec<&'a str> {
     parts
 }
 
-#[expect(clippy::too_many_lines, reason = "a table of all conditions")]
-fn test(text: &str) -> Result<Test, String> {
+#[expect(clippy::too_many_lines, reason = "one match arm per condition")]
+fn parse_predicate(text: &str) -> Result<Predicate, String> {
     let end = text
-        .find(|letter: char| !letter.is_ascii_lowercase() && letter != '-')
+        .find(|ch: char| !ch.is_ascii_lowercase() && ch != '-')
         .unwrap_or(text.len());
     let (name, rest) = text.split_at(end);
     let (inner, rest) = match rest.strip_prefix('(') {
@@ -202,74 +208,85 @@ fn test(text: &str) -> Result<Test, String> {
         None => ("", rest),
     };
     let rest = rest.trim();
-    let sides = || match compared(rest) {
+    let sides = || match split_comparison(rest) {
         Some(("", comparison, right)) => Ok((comparison, right)),
         _ => Err(format!("expected =, >= or <= after {name}")),
     };
     let bound = || {
         let (comparison, right) = sides()?;
-        let value = number(right)?;
+        let value = parse_number(right)?;
         Ok::<Bound, String>(Bound { comparison, value })
     };
-    let field = |field| Ok::<Test, String>(Test::Number(field, store(inner)?, bound()?));
+    let field =
+        |field| Ok::<Predicate, String>(Predicate::Number(field, parse_store(inner)?, bound()?));
     let test = match name {
-        "leads" => return leads(inner, rest),
-        "campaigns" => Test::Campaigns(one_of(inner)?),
-        "partition" => Test::Partition(sorted_groups(groups(inner)?)),
-        "down" => Test::Down(stores(inner)?),
-        "up" => Test::Up(stores(inner)?),
-        "stopped" => Test::Stopped(stores(inner)?),
-        "fetches" => Test::Fetches(store(inner)?),
-        "writes" => Test::Writes(store(inner)?),
+        "leads" => return parse_leads(inner, rest),
+        "campaigns" => Predicate::Campaigns(parse_any_of(inner)?),
+        "partition" => Predicate::Partition(sorted_groups(parse_groups(inner)?)),
+        "down" => Predicate::Down(parse_stores(inner)?),
+        "up" => Predicate::Up(parse_stores(inner)?),
+        "stopped" => Predicate::Stopped(parse_stores(inner)?),
+        "fetches" => Predicate::Fetches(parse_store(inner)?),
+        "writes" => Predicate::Writes(parse_store(inner)?),
         "sends" => {
-            let (from, to) = link(inner)?;
-            Test::Sends(from, to)
+            let (from, to) = parse_link(inner)?;
+            Predicate::Sends(from, to)
         }
         "match" => {
-            let (leader, follower) = link(inner)?;
-            return Ok(Test::Match(leader, follower, bound()?));
+            let (leader, follower) = parse_link(inner)?;
+            return Ok(Predicate::Match(leader, follower, bound()?));
         }
-        "broken" => Test::Broken(invariants(inner)?),
-        "joint" => Test::Joint(region(inner)?),
-        "split-vote" => Test::SplitVote,
-        "whole" => Test::Whole,
-        "same-logs" => Test::SameLogs,
-        "leaders" => return bound().map(Test::Leaders),
-        "regions" => return bound().map(Test::Regions),
-        "held" => return bound().map(Test::Held),
+        "broken" => Predicate::Broken(parse_invariants(inner)?),
+        "joint" => Predicate::Joint(parse_region(inner)?),
+        "split-vote" => Predicate::SplitVote,
+        "whole" => Predicate::Whole,
+        "same-logs" => Predicate::SameLogs,
+        "leaders" => return bound().map(Predicate::Leaders),
+        "regions" => return bound().map(Predicate::Regions),
+        "held" => return bound().map(Predicate::Held),
         "term" => return field(Field::Term),
         "commit" => return field(Field::Commit),
         "applied" => return field(Field::Applied),
         "flushed" => return field(Field::Flushed),
         "last" => return field(Field::Last),
         "truncated" => return field(Field::Truncated),
-        "version" => return Ok(Test::Version(region(inner)?, bound()?)),
+        "version" => return Ok(Predicate::Version(parse_region(inner)?, bound()?)),
         "disks" => {
             let (index, term) = inner
                 .split_once('@')
                 .ok_or("expected an entry such as 2@1")?;
             let (comparison, right) = sides()?;
-            let on = some_stores(right)?;
-            return Ok(Test::Disks(number(index)?, number(term)?, comparison, on));
+            let on = parse_store_set(right)?;
+            return Ok(Predicate::Disks(
+                parse_number(index)?,
+                parse_number(term)?,
+                comparison,
+                on,
+            ));
         }
-        "members" => return Ok(Test::Members(region(inner)?, some_stores(sides()?.1)?)),
+        "members" => {
+            return Ok(Predicate::Members(
+                parse_region(inner)?,
+                parse_store_set(sides()?.1)?,
+            ));
+        }
         "peers" => {
             let (comparison, right) = sides()?;
-            return Ok(Test::Peers(comparison, some_stores(right)?));
+            return Ok(Predicate::Peers(comparison, parse_store_set(right)?));
         }
         "op" => {
             let right = sides()?.1;
             let known = || format!("{right:?} is not one of open, done, unknown, stale, refused");
-            return Ok(Test::Write(
+            return Ok(Predicate::Write(
                 inner.to_owned(),
-                outcome(right).ok_or_else(known)?,
+                parse_outcome(right).ok_or_else(known)?,
             ));
         }
         "get" => {
             let right = sides()?.1;
             let value = (right != "none").then(|| right.to_owned());
-            let wanted = outcome(right).ok_or(value);
-            return Ok(Test::Read(inner.to_owned(), wanted));
+            let expected = parse_outcome(right).ok_or(value);
+            return Ok(Predicate::Read(inner.to_owned(), expected));
         }
         _ => {
             return Err(format!(
@@ -285,14 +302,14 @@ fn test(text: &str) -> Result<Test, String> {
 }
 
 /// Parses `leads(S1)` or `leads(S3|S4, term >= 2)`.
-fn leads(inner: &str, rest: &str) -> Result<Test, String> {
+fn parse_leads(inner: &str, rest: &str) -> Result<Predicate, String> {
     let (stores, term) = match inner.split_once(',') {
         Some((stores, term)) => (stores, Some(term)),
         None => (inner, None),
     };
-    let bound = |text: &str| match compared(text) {
+    let bound = |text: &str| match split_comparison(text) {
         Some(("term", comparison, value)) => {
-            let value = number(value)?;
+            let value = parse_number(value)?;
             Ok(Bound { comparison, value })
         }
         _ => Err(format!("{text:?} is not a term; use the form term >= 2")),
@@ -300,15 +317,18 @@ fn leads(inner: &str, rest: &str) -> Result<Test, String> {
     if !rest.is_empty() {
         return Err(format!("unexpected {rest:?}"));
     }
-    Ok(Test::Leads(one_of(stores)?, term.map(bound).transpose()?))
+    Ok(Predicate::Leads(
+        parse_any_of(stores)?,
+        term.map(bound).transpose()?,
+    ))
 }
 
 /// Parses a list of stores, or `none`, and sorts the result.
-fn some_stores(text: &str) -> Result<Vec<StoreId>, String> {
+fn parse_store_set(text: &str) -> Result<Vec<StoreId>, String> {
     if text == "none" {
         return Ok(Vec::new());
     }
-    let mut stores = stores(text)?;
+    let mut stores = parse_stores(text)?;
     sort::ascending(&mut stores);
     Ok(stores)
 }
@@ -319,17 +339,18 @@ fn sorted_groups(mut groups: Vec<Vec<StoreId>>) -> Vec<Vec<StoreId>> {
     groups
 }
 
-fn outcome(text: &str) -> Option<OperationOutcome> {
+fn parse_outcome(text: &str) -> Option<OperationOutcome> {
     let mut all = OUTCOMES.iter();
     all.find(|(name, _)| *name == text)
         .map(|(_, outcome)| *outcome)
 }
 
 /// Parses a list of invariants such as `R7|R12`.
-fn invariants(text: &str) -> Result<Vec<Invariant>, String> {
+fn parse_invariants(text: &str) -> Result<Vec<Invariant>, String> {
     let named = |text: &str| {
-        let is_it = |one: &&Invariant| format!("{}{}", one.letter(), one.number()) == text.trim();
-        let found = Invariant::ALL.iter().find(is_it).copied();
+        let has_name =
+            |item: &&Invariant| format!("{}{}", item.letter(), item.number()) == text.trim();
+        let found = Invariant::ALL.iter().find(has_name).copied();
         found.ok_or_else(|| format!("unknown invariant {text:?}"))
     };
     text.split('|').map(named).collect()
@@ -339,14 +360,16 @@ impl Condition {
     /// Returns whether the condition tests for an invariant violation.
     #[must_use]
     pub fn tests_violation(&self) -> bool {
-        self.tests().any(|test| matches!(test, Test::Broken(_)))
+        self.tests()
+            .any(|test| matches!(test, Predicate::Broken(_)))
     }
 
     /// Returns whether the condition depends on the linearizability checker.
     pub(crate) fn tests_linearizability(&self) -> bool {
         let mut tests = self.tests();
-        tests
-            .any(|test| matches!(test, Test::Broken(all) if all.contains(&Invariant::Linearizable)))
+        tests.any(
+            |test| matches!(test, Predicate::Broken(all) if all.contains(&Invariant::Linearizable)),
+        )
     }
 
     /// Returns the stores that the condition refers to.
@@ -361,16 +384,16 @@ impl Condition {
     }
 
     /// Iterates over the top-level test and its `and`/`or` operands.
-    fn tests(&self) -> impl Iterator<Item = &Test> {
+    fn tests(&self) -> impl Iterator<Item = &Predicate> {
         let groups = match &self.test {
-            Test::Any(groups) => groups.as_slice(),
+            Predicate::Any(groups) => groups.as_slice(),
             _ => &[],
         };
         std::iter::once(&self.test).chain(groups.iter().flatten())
     }
 }
 
-impl Test {
+impl Predicate {
     fn stores(&self) -> Vec<StoreId> {
         match self {
             Self::Any(groups) => groups.iter().flatten().flat_map(Self::stores).collect(),
@@ -383,7 +406,7 @@ impl Test {
             | Self::Members(_, on)
             | Self::Peers(_, on) => on.clone(),
             Self::Partition(groups) => groups.concat(),
-            Self::Match(one, other, _) | Self::Sends(one, other) => vec![*one, *other],
+            Self::Match(first, second, _) | Self::Sends(first, second) => vec![*first, *second],
             Self::Number(_, on, _) | Self::Fetches(on) | Self::Writes(on) => vec![*on],
             Self::Leaders(_)
             | Self::SplitVote
@@ -399,10 +422,10 @@ impl Test {
         }
     }
 
-    #[expect(clippy::too_many_lines, reason = "a table of all conditions")]
+    #[expect(clippy::too_many_lines, reason = "one match arm per condition")]
     fn holds(&self, frame: &Frame) -> bool {
-        let running = || frame.stores.iter().filter(|store| runs(store));
-        let of = |id: &StoreId| frame.stores.iter().find(|store| store.id == *id);
+        let running = || frame.stores.iter().filter(|store| is_running(store));
+        let find_store = |id: &StoreId| frame.stores.iter().find(|store| store.id == *id);
         let leading = || running().filter(|store| store.role == Role::Leader);
         let count = |count: usize| u64::try_from(count).unwrap_or(u64::MAX);
         match self {
@@ -414,70 +437,74 @@ impl Test {
                 let is_term = term.is_none_or(|term| term.is_satisfied_by(store.term.get()));
                 is_term && stores.contains(&store.id)
             }),
-            Self::Leaders(wanted) => wanted.is_satisfied_by(count(leading().count())),
+            Self::Leaders(expected) => expected.is_satisfied_by(count(leading().count())),
             Self::Campaigns(stores) => running().any(|store| {
-                let asks = matches!(store.role, Role::Candidate | Role::PreCandidate);
-                asks && stores.contains(&store.id)
+                let is_candidate = matches!(store.role, Role::Candidate | Role::PreCandidate);
+                is_candidate && stores.contains(&store.id)
             }),
             Self::SplitVote => is_split_vote(frame),
             Self::Disks(index, term, comparison, on) => {
                 let holding = frame
                     .stores
                     .iter()
-                    .filter(|store| holds(store, *index, *term));
-                is_set(holding.map(|store| store.id), *comparison, on)
+                    .filter(|store| has_persisted(store, *index, *term));
+                compare_sets(holding.map(|store| store.id), *comparison, on)
             }
-            Self::Match(leader, follower, wanted) => of(leader).is_some_and(|leader| {
+            Self::Match(leader, follower, expected) => find_store(leader).is_some_and(|leader| {
                 let mut progress = leader.progress.iter();
                 let of_follower = progress.find(|(store, ..)| store == follower);
-                of_follower.is_some_and(|(_, matched, _)| wanted.is_satisfied_by(matched.get()))
+                of_follower.is_some_and(|(_, matched, _)| expected.is_satisfied_by(matched.get()))
             }),
-            Self::Number(field, store, wanted) => {
-                of(store).is_some_and(|store| wanted.is_satisfied_by(field.of(store)))
+            Self::Number(field, store, expected) => {
+                find_store(store).is_some_and(|store| expected.is_satisfied_by(field.value(store)))
             }
-            Self::Write(value, wanted) => {
-                let wrote = write(frame, value);
-                wrote.is_some_and(|one| outcome_of(&one.state) == *wanted)
+            Self::Write(value, expected) => {
+                let wrote = latest_write(frame, value);
+                wrote.is_some_and(|item| outcome_of(&item.state) == *expected)
             }
-            Self::Read(key, wanted) => read(frame, key).is_some_and(|one| match wanted {
-                Ok(wanted) => outcome_of(&one.state) == *wanted,
-                Err(value) => is_answer(&one.state, value.as_deref()),
-            }),
+            Self::Read(key, expected) => {
+                latest_read(frame, key).is_some_and(|item| match expected {
+                    Ok(expected) => outcome_of(&item.state) == *expected,
+                    Err(value) => returned_value(&item.state, value.as_deref()),
+                })
+            }
             Self::Partition(groups) => sorted_groups(frame.cut.clone()) == *groups,
             Self::Whole => frame.cut.is_empty() && frame.blocked.is_empty(),
             Self::Down(stores) => stores
                 .iter()
-                .all(|id| of(id).is_some_and(|store| is_down(&store.life))),
-            Self::Up(stores) => stores.iter().all(|id| of(id).is_some_and(runs)),
-            Self::Stopped(stores) => stores
+                .all(|id| find_store(id).is_some_and(|store| is_down(&store.life))),
+            Self::Up(stores) => stores
                 .iter()
-                .all(|id| of(id).is_some_and(|store| matches!(store.life, Life::Stopped(_)))),
+                .all(|id| find_store(id).is_some_and(is_running)),
+            Self::Stopped(stores) => stores.iter().all(|id| {
+                find_store(id).is_some_and(|store| matches!(store.life, ProcessStatus::Stopped(_)))
+            }),
             Self::SameLogs => {
                 let mut logs = running().filter(|store| store.peer.is_some());
                 let first = logs.next();
                 first.is_some_and(|first| logs.all(|store| is_same_log(first, store)))
             }
             Self::Members(region, stores) => {
-                let mut regions = frame.regions.iter().map(|one| &one.region);
-                let region = regions.find(|one| one.id == *region);
+                let mut regions = frame.regions.iter().map(|item| &item.region);
+                let region = regions.find(|item| item.id == *region);
                 region.is_some_and(|region| {
                     let on = region.peers.iter().map(|peer| peer.store);
-                    is_set(on, Comparison::Equal, stores)
+                    compare_sets(on, Comparison::Equal, stores)
                 })
             }
             Self::Joint(region) => {
                 let mut regions = frame.regions.iter();
-                regions.any(|one| one.region.id == *region && one.joint.is_some())
+                regions.any(|item| item.region.id == *region && item.joint.is_some())
             }
             Self::Peers(comparison, stores) => {
                 let with_peer = frame.stores.iter().filter(|store| store.peer.is_some());
-                is_set(with_peer.map(|store| store.id), *comparison, stores)
+                compare_sets(with_peer.map(|store| store.id), *comparison, stores)
             }
-            Self::Regions(wanted) => wanted.is_satisfied_by(count(frame.regions.len())),
-            Self::Version(region, wanted) => {
-                let mut regions = frame.regions.iter().map(|one| &one.region);
-                let region = regions.find(|one| one.id == *region);
-                region.is_some_and(|region| wanted.is_satisfied_by(region.epoch.version))
+            Self::Regions(expected) => expected.is_satisfied_by(count(frame.regions.len())),
+            Self::Version(region, expected) => {
+                let mut regions = frame.regions.iter().map(|item| &item.region);
+                let region = regions.find(|item| item.id == *region);
+                region.is_some_and(|region| expected.is_satisfied_by(region.epoch.version))
             }
             Self::Fetches(store) => frame.messages.iter().any(|message| {
                 let is_snapshot =
@@ -485,21 +512,21 @@ impl Test {
                 is_snapshot && message.to == *store
             }),
             Self::Sends(from, to) => frame.messages.iter().any(|message| {
-                let is_right = message.from == *from && message.to == *to;
-                is_right && matches!(message.detail, MessageDetail::Entries(..))
+                let is_on_link = message.from == *from && message.to == *to;
+                is_on_link && matches!(message.detail, MessageDetail::Entries(..))
             }),
-            Self::Held(wanted) => {
+            Self::Held(expected) => {
                 let held = frame.messages.iter().filter(|message| is_held(message));
-                wanted.is_satisfied_by(count(held.count()))
+                expected.is_satisfied_by(count(held.count()))
             }
-            Self::Writes(store) => of(store).is_some_and(|store| store.writing.is_some()),
-            Self::Broken(invariants) => invariants.iter().any(|one| is_broken(frame, *one)),
+            Self::Writes(store) => find_store(store).is_some_and(|store| store.writing.is_some()),
+            Self::Broken(invariants) => invariants.iter().any(|item| is_violated(frame, *item)),
         }
     }
 }
 
 impl Field {
-    const fn of(self, store: &StoreFrame) -> u64 {
+    const fn value(self, store: &StoreFrame) -> u64 {
         match self {
             Self::Term => store.term.get(),
             Self::Commit => store.commit.get(),
@@ -511,42 +538,42 @@ impl Field {
     }
 }
 
-const fn runs(store: &StoreFrame) -> bool {
-    matches!(store.life, Life::Up | Life::Late)
+const fn is_running(store: &StoreFrame) -> bool {
+    matches!(store.life, ProcessStatus::Up | ProcessStatus::Late)
 }
 
-const fn is_down(life: &Life) -> bool {
-    matches!(life, Life::Crashed | Life::Stopped(_))
+const fn is_down(life: &ProcessStatus) -> bool {
+    matches!(life, ProcessStatus::Crashed | ProcessStatus::Stopped(_))
 }
 
 fn is_held(message: &MessageFrame) -> bool {
-    message.held.is_some_and(|held| held.by == Holder::Hand)
+    message.held.is_some_and(|held| held.by == HoldReason::User)
 }
 
 /// Returns whether the store has persisted the entry with this index and term.
-fn holds(store: &StoreFrame, index: u64, term: u64) -> bool {
+fn has_persisted(store: &StoreFrame, index: u64, term: u64) -> bool {
     let mut entries = store.entries.iter();
     store.durable.get() >= index
         && entries.any(|entry| entry.index.get() == index && entry.term.get() == term)
 }
 
 /// Compares `found` with `wanted` as sets. `wanted` must be sorted.
-fn is_set(
+fn compare_sets(
     found: impl Iterator<Item = StoreId>,
     comparison: Comparison,
-    wanted: &[StoreId],
+    expected: &[StoreId],
 ) -> bool {
     let mut found: Vec<StoreId> = found.collect();
     sort::ascending(&mut found);
     match comparison {
-        Comparison::Equal => found == wanted,
-        Comparison::AtLeast => wanted.iter().all(|store| found.contains(store)),
-        Comparison::AtMost => found.iter().all(|store| wanted.contains(store)),
+        Comparison::Equal => found == expected,
+        Comparison::AtLeast => expected.iter().all(|store| found.contains(store)),
+        Comparison::AtMost => found.iter().all(|store| expected.contains(store)),
     }
 }
 
 fn is_split_vote(frame: &Frame) -> bool {
-    let running = || frame.stores.iter().filter(|store| runs(store));
+    let running = || frame.stores.iter().filter(|store| is_running(store));
     let newest = running().map(|store| store.term).max();
     let candidates = running().filter(|store| store.role == Role::Candidate);
     let has_voted = running().all(|store| Some(store.term) == newest && store.vote.is_some());
@@ -554,15 +581,15 @@ fn is_split_vote(frame: &Frame) -> bool {
 }
 
 /// Returns whether both logs have the same last entry and agree on the entries in the frame.
-fn is_same_log(one: &StoreFrame, other: &StoreFrame) -> bool {
-    let pairs = one.entries.iter().rev().zip(other.entries.iter().rev());
-    one.last == other.last && { pairs }.all(|(one, other)| one == other)
+fn is_same_log(left: &StoreFrame, right: &StoreFrame) -> bool {
+    let pairs = left.entries.iter().rev().zip(right.entries.iter().rev());
+    left.last == right.last && { pairs }.all(|(left, right)| left == right)
 }
 
 /// Returns the latest write of `value`.
-fn write<'a>(frame: &'a Frame, value: &str) -> Option<&'a OperationFrame> {
+fn latest_write<'a>(frame: &'a Frame, value: &str) -> Option<&'a OperationFrame> {
     let mut newest = frame.operations.iter().rev();
-    newest.find(|one| match &one.command {
+    newest.find(|op| match &op.command {
         Command::Put { value: put, .. } => put == value,
         Command::Append { value: added, .. } => added == value,
         _ => false,
@@ -570,9 +597,9 @@ fn write<'a>(frame: &'a Frame, value: &str) -> Option<&'a OperationFrame> {
 }
 
 /// Returns the latest read of `key`.
-fn read<'a>(frame: &'a Frame, key: &str) -> Option<&'a OperationFrame> {
+fn latest_read<'a>(frame: &'a Frame, key: &str) -> Option<&'a OperationFrame> {
     let mut newest = frame.operations.iter().rev();
-    newest.find(|one| matches!(&one.command, Command::Get { key: asked, .. } if asked == key))
+    newest.find(|op| matches!(&op.command, Command::Get { key: read_key, .. } if read_key == key))
 }
 
 const fn outcome_of(state: &OperationState) -> OperationOutcome {
@@ -590,17 +617,17 @@ const fn outcome_of(state: &OperationState) -> OperationOutcome {
     }
 }
 
-fn is_answer(state: &OperationState, wanted: Option<&str>) -> bool {
+fn returned_value(state: &OperationState, expected: Option<&str>) -> bool {
     match state {
         OperationState::Done {
             result: CommandResult::Get { value },
             ..
-        } => value.as_deref() == wanted.map(str::as_bytes),
+        } => value.as_deref() == expected.map(str::as_bytes),
         _ => false,
     }
 }
 
-fn is_broken(frame: &Frame, invariant: Invariant) -> bool {
+fn is_violated(frame: &Frame, invariant: Invariant) -> bool {
     if invariant == Invariant::Linearizable {
         return matches!(frame.checks.history.verdict, HistoryVerdict::Broken(_));
     }
@@ -609,8 +636,8 @@ fn is_broken(frame: &Frame, invariant: Invariant) -> bool {
 }
 
 /// Returns the longest timeout among `conditions`, in virtual microseconds.
-pub(crate) fn limit_us(conditions: &[Condition]) -> u64 {
-    let limits = conditions.iter().map(|condition| condition.limit_ms);
+pub(crate) fn max_timeout_us(conditions: &[Condition]) -> u64 {
+    let limits = conditions.iter().map(|condition| condition.timeout_ms);
     limits.max().unwrap_or_default() * US_PER_MS
 }
 
@@ -625,26 +652,27 @@ impl Progress {
     pub fn observe(&mut self, conditions: &[Condition], frame: &Frame) -> Vec<bool> {
         self.since.resize(conditions.len(), None);
         let each = conditions.iter().zip(&mut self.since);
-        let look = |(condition, since): (&Condition, &mut Option<VirtualTime>)| {
+        let update = |(condition, since): (&Condition, &mut Option<VirtualTime>)| {
             if !condition.holds(frame) {
                 *since = None;
                 return false;
             }
             let since = since.get_or_insert(frame.now);
-            frame.now.since(*since) >= condition.lasts_ms * US_PER_MS
+            frame.now.since(*since) >= condition.hold_ms * US_PER_MS
         };
-        each.map(look).collect()
+        each.map(update).collect()
     }
 
     /// Returns the earliest time after `now` at which a `for` duration elapses.
-    pub(crate) fn due_after(&self, all: &[Condition], now: VirtualTime) -> Option<VirtualTime> {
+    pub(crate) fn next_deadline(&self, all: &[Condition], now: VirtualTime) -> Option<VirtualTime> {
         let each = all.iter().zip(&self.since);
-        let due = each.filter_map(|(one, since)| Some((*since)?.plus(one.lasts_ms * US_PER_MS)));
+        let due = each
+            .filter_map(|(condition, since)| Some((*since)?.plus(condition.hold_ms * US_PER_MS)));
         due.filter(|due| *due > now).min()
     }
 
     /// Processes the next frame and returns whether all conditions have held long enough.
-    pub fn have_held(&mut self, conditions: &[Condition], frame: &Frame) -> bool {
+    pub fn all_satisfied(&mut self, conditions: &[Condition], frame: &Frame) -> bool {
         self.observe(conditions, frame).iter().all(|holds| *holds)
     }
 }

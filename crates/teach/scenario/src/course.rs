@@ -23,7 +23,7 @@ use runner::Runner;
 
 /// The result of running a course test.
 #[derive(Debug)]
-pub struct Shown {
+pub struct TestRun {
     /// The recording, up to the end of the test.
     pub recording: Recording,
     /// The start time of each step, and the failure if there was one.
@@ -39,53 +39,56 @@ pub struct Shown {
 /// # Errors
 ///
 /// Returns [`RunError`] if the test's settings are invalid or the run cannot be recorded.
-pub fn show(
+pub fn run_test(
     test: &CourseTest,
     has_bug: bool,
     rule_registries: RuleRegistries,
-) -> Result<Shown, RunError> {
+) -> Result<TestRun, RunError> {
     let seed = test.bug.as_ref().map_or(1, |bug| bug.seed);
     let bug = test.bug.as_ref().filter(|_| has_bug);
     let bug = bug.map(|bug| bug.name.as_str());
-    show_with(test, bug, seed, rule_registries)
+    run_test_with(test, bug, seed, rule_registries)
 }
 
 /// Runs a test with the given injected bug and seed.
 ///
 /// # Errors
 ///
-/// See [`show`].
-pub fn show_with(
+/// See [`run_test`].
+pub fn run_test_with(
     test: &CourseTest,
     bug: Option<&str>,
     seed: u64,
     rule_registries: RuleRegistries,
-) -> Result<Shown, RunError> {
-    let settings = settings(test, seed)?;
+) -> Result<TestRun, RunError> {
+    let settings = test_settings(test, seed)?;
     let mut runner = Runner::new(settings, rule_registries, bug);
     let (mut begins, mut failure) = (Vec::<VirtualTime>::new(), None);
     for step in &test.steps {
         begins.push(runner.begin_step());
         let mut lines = step.lines.iter();
-        let carried_out = lines.try_for_each(|line| runner.carry_out(line));
-        if let Err(why) = carried_out.and_then(|()| runner.end_step()) {
-            failure = Some(why);
+        let result = lines.try_for_each(|line| runner.execute(line));
+        if let Err(reason) = result.and_then(|()| runner.end_step()) {
+            failure = Some(reason);
             break;
         }
     }
     let violation = runner.run.sim_mut().conductor().violation().cloned();
-    Ok(Shown {
+    Ok(TestRun {
         recording: runner.run.recording()?,
-        run: CourseRun { begins, failure },
+        run: CourseRun {
+            step_starts: begins,
+            failure,
+        },
         violation,
         cluster: runner.run,
     })
 }
 
-fn settings(test: &CourseTest, seed: u64) -> Result<Settings, SettingError> {
+fn test_settings(test: &CourseTest, seed: u64) -> Result<Settings, SettingError> {
     let mut settings = Settings::default();
     for (name, value) in &test.settings {
-        let spec = SettingSpec::named(name)?;
+        let spec = SettingSpec::by_name(name)?;
         spec.set(&mut settings, spec.parse(value)?)?;
     }
     settings.seed = seed;

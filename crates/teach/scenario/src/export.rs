@@ -18,11 +18,11 @@ use types::{
 
 use crate::{
     Instruction, Line, Run,
-    instruction::{LINK_SETTINGS, ON_STORES},
+    instruction::{LINK_SETTINGS, STORE_VERBS},
 };
 
 /// The header of every exported file.
-const HEAD: &str = r#"# For the format, see docs/reference/scenarios.md.
+const HEADER: &str = r#"# For the format, see docs/reference/scenarios.md.
 # To turn this file into an exercise, uncomment and edit these lines:
 # title = "Week 5"
 # caption = "Make S2 or S3 the leader."
@@ -38,7 +38,7 @@ const HEAD: &str = r#"# For the format, see docs/reference/scenarios.md.
 /// Panics if the recording's settings are invalid. Decoded recordings always have valid settings.
 #[must_use]
 pub fn write(recording: &Recording, rule_registries: RuleRegistries) -> String {
-    let mut text = String::from(HEAD);
+    let mut text = String::from(HEADER);
     let Some(segment) = recording.segments.last() else {
         return text;
     };
@@ -59,27 +59,27 @@ pub fn write(recording: &Recording, rule_registries: RuleRegistries) -> String {
     });
     let actions: Vec<(VirtualTime, &Action)> = actions.collect();
     let mut run = Run::new(begin, rule_registries);
-    let mut left = &actions[..];
-    while let Some((at, action)) = left.first() {
-        pass(&mut text, &mut run, *at);
-        let count = match matching_line(left, &run.frame()) {
+    let mut remaining = &actions[..];
+    while let Some((at, action)) = remaining.first() {
+        advance_to(&mut text, &mut run, *at);
+        let count = match matching_line(remaining, &run.frame()) {
             Some((line, count)) => {
                 push_line(&mut text, &line);
                 count
             }
             None => {
-                let what = describe(action);
+                let what = describe_unsupported(action);
                 text.push_str(&format!("  # Not supported in scenarios: {what}\n"));
                 1
             }
         };
-        for (_, action) in &left[..count] {
+        for (_, action) in &remaining[..count] {
             // The action may be rejected if this run has diverged from the recording.
             drop(run.sim_mut().act((*action).clone()));
         }
-        left = &left[count..];
+        remaining = &remaining[count..];
     }
-    pass(&mut text, &mut run, since_start(segment.end.now));
+    advance_to(&mut text, &mut run, since_start(segment.end.now));
     text.push_str("]\n");
     if run.sim_mut().conductor().run_hash() != segment.end.run_hash {
         text.push_str(
@@ -97,7 +97,7 @@ fn write_settings(text: &mut String, settings: Settings) {
         if value != spec.get(&Settings::default()) {
             let value = match spec.names() {
                 [] => value.to_string(),
-                _ => quoted(&spec.text(value)),
+                _ => toml_string(&spec.format(value)),
             };
             text.push_str(&format!("settings.{} = {value}\n", spec.name));
         }
@@ -105,7 +105,7 @@ fn write_settings(text: &mut String, settings: Settings) {
 }
 
 /// Advances the run to `until` and emits the corresponding `run` line.
-fn pass(text: &mut String, run: &mut Run, until: VirtualTime) {
+fn advance_to(text: &mut String, run: &mut Run, until: VirtualTime) {
     let us = until.since(run.sim_mut().conductor().now());
     if us == 0 {
         return;
@@ -118,19 +118,19 @@ fn pass(text: &mut String, run: &mut Run, until: VirtualTime) {
 }
 
 fn push_line(text: &mut String, line: &str) {
-    text.push_str(&format!("  {},\n", quoted(line)));
+    text.push_str(&format!("  {},\n", toml_string(line)));
 }
 
 /// Formats `line` as a TOML string.
-fn quoted(line: &str) -> String {
+fn toml_string(line: &str) -> String {
     let mut text = String::from("\"");
-    for letter in line.chars() {
-        match letter {
-            '"' | '\\' => text.extend(['\\', letter]),
-            letter if letter.is_control() => {
-                text.push_str(&format!("\\u{:04x}", u32::from(letter)));
+    for ch in line.chars() {
+        match ch {
+            '"' | '\\' => text.extend(['\\', ch]),
+            ch if ch.is_control() => {
+                text.push_str(&format!("\\u{:04x}", u32::from(ch)));
             }
-            letter => text.push(letter),
+            ch => text.push(ch),
         }
     }
     text.push('"');
@@ -140,40 +140,42 @@ fn quoted(line: &str) -> String {
 /// Returns a line that reproduces a prefix of `actions`, and the length of that prefix.
 fn matching_line(actions: &[(VirtualTime, &Action)], frame: &Frame) -> Option<(String, usize)> {
     let (at, first) = *actions.first()?;
-    let line = line(first, frame)?;
+    let line = format_action(first, frame)?;
     let Ok(Line::Do(instruction)) = Line::try_from(line) else {
         return None;
     };
-    let does = instruction.actions(frame);
-    let recorded = actions.iter().take(does.len());
+    let resolved = instruction.actions(frame);
+    let recorded = actions.iter().take(resolved.len());
     let recorded = recorded.map(|(when, action)| (*when == at).then_some(*action));
-    let is_same = !does.is_empty() && recorded.eq(does.iter().map(Some));
+    let is_same = !resolved.is_empty() && recorded.eq(resolved.iter().map(Some));
     let Instruction { text, .. } = instruction;
-    is_same.then_some((text, does.len()))
+    is_same.then_some((text, resolved.len()))
 }
 
 /// Formats an action as a scenario line, falling back to its kind and store if there is no syntax
 /// for it.
 #[must_use]
 pub fn line_of(action: &Action, frame: &Frame) -> String {
-    line(action, frame).unwrap_or_else(|| {
+    format_action(action, frame).unwrap_or_else(|| {
         let kind: &str = action.into();
-        let store = action.store().map(|store| format!(" {}", name(store)));
+        let store = action
+            .store()
+            .map(|store| format!(" {}", store_name(store)));
         format!("{kind}{}", store.unwrap_or_default())
     })
 }
 
 /// Returns a candidate line for `action`. It may not reproduce the action exactly.
-fn line(action: &Action, frame: &Frame) -> Option<String> {
+fn format_action(action: &Action, frame: &Frame) -> Option<String> {
     if let Some(store) = action.store()
-        && let Some((verb, _)) = ON_STORES.iter().find(|(_, make)| make(store) == *action)
+        && let Some((verb, _)) = STORE_VERBS.iter().find(|(_, make)| make(store) == *action)
     {
-        return Some(format!("{verb} {}", name(store)));
+        return Some(format!("{verb} {}", store_name(store)));
     }
     Some(match action {
         Action::Partition { groups } => {
             let group = |group: &Vec<StoreId>| {
-                let names = group.iter().copied().map(name);
+                let names = group.iter().copied().map(store_name);
                 names.collect::<Vec<String>>().join(" ")
             };
             let groups: Vec<String> = groups.iter().map(group).collect();
@@ -181,36 +183,38 @@ fn line(action: &Action, frame: &Frame) -> Option<String> {
         }
         Action::Heal => "heal".to_owned(),
         Action::Submit { command, via } => {
-            let via = via.map(|via| format!(" via {}", name(via)));
+            let via = via.map(|via| format!(" via {}", store_name(via)));
             format!("{}{}", format_command(command)?, via.unwrap_or_default())
         }
         Action::Set { name, value } => format!("set {name} = {value}"),
         Action::Block { ways } if ways.is_empty() => "unblock".to_owned(),
         Action::Block { ways } => {
-            let ways: Vec<String> = ways.iter().map(|way| link(*way)).collect();
+            let ways: Vec<String> = ways.iter().map(|way| format_link(*way)).collect();
             format!("block {}", ways.join(", "))
         }
-        Action::Admin { store, request } => admin(request, *store, &frame.region)?,
+        Action::Admin { store, request } => format_admin(request, *store, &frame.region)?,
         Action::Operator { request } => match request {
-            OperatorRequest::AddPeer { store, .. } => format!("add {} via scheduler", name(*store)),
+            OperatorRequest::AddPeer { store, .. } => {
+                format!("add {} via scheduler", store_name(*store))
+            }
             OperatorRequest::RemovePeer { store, .. } => {
-                format!("remove {} via scheduler", name(*store))
+                format!("remove {} via scheduler", store_name(*store))
             }
             OperatorRequest::TransferLeader { to, .. } => {
-                format!("transfer {} via scheduler", name(*to))
+                format!("transfer {} via scheduler", store_name(*to))
             }
             OperatorRequest::Split { key: None, .. } => "split".to_owned(),
-            OperatorRequest::Split { key: Some(key), .. } => format!("split {}", text(key)?),
+            OperatorRequest::Split { key: Some(key), .. } => format!("split {}", as_utf8(key)?),
             _ => return None,
         },
         Action::Link { from, to, plan } => match plan {
-            Some(plan) if plan.clogged => format!("clog {}", link((*from, *to))),
+            Some(plan) if plan.clogged => format!("clog {}", format_link((*from, *to))),
             Some(plan) => format!(
                 "link {}: {}",
-                link((*from, *to)),
-                link_overrides(*plan, frame)
+                format_link((*from, *to)),
+                format_link_overrides(*plan, frame)
             ),
-            None => format!("link {}", link((*from, *to))),
+            None => format!("link {}", format_link((*from, *to))),
         },
         Action::Message { id, action, .. } => {
             let verb = match action {
@@ -220,67 +224,67 @@ fn line(action: &Action, frame: &Frame) -> Option<String> {
                 MessageAction::Delay { .. } | MessageAction::Double => return None,
             };
             let message = frame.messages.iter().find(|message| message.id == *id)?;
-            format!("{verb} {}", link((message.from, message.to)))
+            format!("{verb} {}", format_link((message.from, message.to)))
         }
-        Action::Rule { store, name: None } => format!("correct {}", name(*store)),
+        Action::Rule { store, name: None } => format!("correct {}", store_name(*store)),
         Action::Rule {
             store,
             name: Some(bug),
-        } => format!("inject {bug} into {}", name(*store)),
-        Action::Workload(workload) => format!("workload {}", parameters(*workload)),
+        } => format!("inject {bug} into {}", store_name(*store)),
+        Action::Workload(workload) => format!("workload {}", format_workload(*workload)),
         Action::ForgetRoutes => "forget-routes".to_owned(),
         _ => return None,
     })
 }
 
-fn name(store: StoreId) -> String {
+fn store_name(store: StoreId) -> String {
     match store {
         StoreId::SCHEDULER => "scheduler".to_owned(),
         store => store.to_string(),
     }
 }
 
-fn link((from, to): (StoreId, StoreId)) -> String {
-    format!("{} -> {}", name(from), name(to))
+fn format_link((from, to): (StoreId, StoreId)) -> String {
+    format!("{} -> {}", store_name(from), store_name(to))
 }
 
 /// Formats the link settings that differ from the cluster's.
-fn link_overrides(mut plan: LinkPlan, frame: &Frame) -> String {
-    let mut usual = LinkPlan::of(&frame.settings);
+fn format_link_overrides(mut plan: LinkPlan, frame: &Frame) -> String {
+    let mut default = LinkPlan::from_settings(&frame.settings);
     let settings = LINK_SETTINGS.iter().filter_map(|(name, place)| {
-        let (own, usual) = (*place(&mut plan), *place(&mut usual));
-        (own != usual).then(|| format!("{name} = {own}"))
+        let (own, default) = (*place(&mut plan), *place(&mut default));
+        (own != default).then(|| format!("{name} = {own}"))
     });
     settings.collect::<Vec<_>>().join(", ")
 }
 
-fn parameters(workload: Option<Workload>) -> String {
+fn format_workload(workload: Option<Workload>) -> String {
     let Some(workload) = workload else {
         return "off".to_owned();
     };
-    let all = WORKLOAD_PARAMETERS.map(|one| format!("{} = {}", one.name, one.get(workload)));
+    let all = WORKLOAD_PARAMETERS.map(|param| format!("{} = {}", param.name, param.get(workload)));
     all.join(", ")
 }
 
-fn text(bytes: &[u8]) -> Option<&str> {
+fn as_utf8(bytes: &[u8]) -> Option<&str> {
     std::str::from_utf8(bytes).ok()
 }
 
 /// Formats a client command.
 fn format_command(command: &Command) -> Option<String> {
     Some(match command {
-        Command::Put { key, value, .. } => format!("put {} = {}", text(key)?, text(value)?),
-        Command::Append { key, value } => format!("append {} = {}", text(key)?, text(value)?),
-        Command::Delete { key, .. } => format!("delete {}", text(key)?),
-        Command::Get { key, .. } => format!("get {}", text(key)?),
+        Command::Put { key, value, .. } => format!("put {} = {}", as_utf8(key)?, as_utf8(value)?),
+        Command::Append { key, value } => format!("append {} = {}", as_utf8(key)?, as_utf8(value)?),
+        Command::Delete { key, .. } => format!("delete {}", as_utf8(key)?),
+        Command::Get { key, .. } => format!("get {}", as_utf8(key)?),
         _ => return None,
     })
 }
 
-fn admin(request: &AdminRequest, store: StoreId, region: &Region) -> Option<String> {
+fn format_admin(request: &AdminRequest, store: StoreId, region: &Region) -> Option<String> {
     Some(match &request.command {
         AdminCommand::ChangeVoters { voters } => {
-            let voters: Vec<String> = voters.iter().copied().map(name).collect();
+            let voters: Vec<String> = voters.iter().copied().map(store_name).collect();
             format!(
                 "change {} to {} via {store}",
                 request.region,
@@ -297,14 +301,14 @@ fn admin(request: &AdminRequest, store: StoreId, region: &Region) -> Option<Stri
             format!("remove {} via {store}", peer.store)
         }
         AdminCommand::Step(OperatorStep::Split { key: Some(key) }) => {
-            format!("split {} via {store}", text(key)?)
+            format!("split {} via {store}", as_utf8(key)?)
         }
         _ => return None,
     })
 }
 
 /// Describes an action that has no scenario syntax.
-const fn describe(action: &Action) -> &'static str {
+const fn describe_unsupported(action: &Action) -> &'static str {
     match action {
         Action::AddStore => "a store was added",
         Action::RemoveStore { .. } => "a store was removed",

@@ -20,7 +20,7 @@ use crate::{Condition, Goal, Line};
 #[serde(deny_unknown_fields)]
 pub struct Scenario {
     /// Overrides of the default settings.
-    #[serde(default, deserialize_with = "read_changes")]
+    #[serde(default, deserialize_with = "deserialize_changes")]
     pub settings: Changes,
     /// The heading above the stage.
     pub title: Option<Text>,
@@ -28,7 +28,7 @@ pub struct Scenario {
     pub caption: Option<Text>,
     /// The source text of a valid [`Goal`]. Makes the scenario an exercise.
     pub goal: Option<String>,
-    /// The reader's permissions, in the format of [`Permission::read_all`]. `None` allows
+    /// The reader's permissions, in the format of [`Permission::parse_list`]. `None` allows
     /// everything.
     pub allow: Option<String>,
     /// The script that runs before the cluster is displayed.
@@ -49,7 +49,7 @@ pub struct Scenario {
 
 /// A scene's scripts with their source spans.
 #[derive(Deserialize)]
-struct Written {
+struct SpannedScripts {
     #[serde(default)]
     before: Vec<Spanned<String>>,
     #[serde(default)]
@@ -73,7 +73,7 @@ pub struct LessonStep {
     pub text: Text,
     /// If set, the cluster is recreated with these additional overrides before the step, and
     /// `before` runs again.
-    #[serde(default, deserialize_with = "read_restart")]
+    #[serde(default, deserialize_with = "deserialize_restart")]
     pub restart: Option<Changes>,
     /// The script that runs automatically before the step is shown.
     #[serde(default)]
@@ -100,7 +100,7 @@ pub struct LessonStep {
 pub struct SettingText(pub String);
 
 /// Deserializes setting overrides so that an error points to the invalid setting.
-pub(crate) fn read_changes<'de, D: Deserializer<'de>>(
+pub(crate) fn deserialize_changes<'de, D: Deserializer<'de>>(
     deserializer: D,
 ) -> Result<Changes, D::Error> {
     struct ChangesVisitor;
@@ -123,9 +123,11 @@ pub(crate) fn read_changes<'de, D: Deserializer<'de>>(
     deserializer.deserialize_map(ChangesVisitor)
 }
 
-/// Like `read_changes`, for an optional table.
-fn read_restart<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Changes>, D::Error> {
-    read_changes(deserializer).map(Some)
+/// Like `deserialize_changes`, for an optional table.
+fn deserialize_restart<'de, D: Deserializer<'de>>(
+    deserializer: D,
+) -> Result<Option<Changes>, D::Error> {
+    deserialize_changes(deserializer).map(Some)
 }
 
 /// A validated setting name.
@@ -142,7 +144,7 @@ impl<'de> Deserialize<'de> for Name {
             }
 
             fn visit_str<E: Error>(self, text: &str) -> Result<Name, E> {
-                SettingSpec::named(text).map(Name).map_err(E::custom)
+                SettingSpec::by_name(text).map(Name).map_err(E::custom)
             }
         }
         deserializer.deserialize_str(NameVisitor)
@@ -202,7 +204,7 @@ pub enum ReadError {
     NotLoaded { address: String },
     /// The file is invalid.
     #[error("{file}, line {line}: {problem}")]
-    Mistake {
+    Invalid {
         /// The name of the file.
         file: String,
         /// The 1-based line number of the error.
@@ -215,7 +217,7 @@ pub enum ReadError {
 impl ReadError {
     /// Creates an error at byte offset `at` of the file.
     pub(crate) fn at(file: &str, text: &str, at: usize, problem: impl fmt::Display) -> Self {
-        Self::Mistake {
+        Self::Invalid {
             file: file.to_owned(),
             line: line_at(text, at),
             problem: problem.to_string(),
@@ -246,9 +248,9 @@ impl Location {
     /// Returns the byte offset of this location in `text`.
     fn find(&self, text: &str) -> usize {
         let after = |from: usize, wanted: &str| from + text[from..].find(wanted).unwrap_or(0);
-        let step = |nth: usize| {
+        let step = |index: usize| {
             let mut steps = text.match_indices("[[steps]]");
-            steps.nth(nth).map_or(0, |(at, _)| at)
+            steps.nth(index).map_or(0, |(at, _)| at)
         };
         match self {
             Self::Key(key) => {
@@ -258,9 +260,9 @@ impl Location {
                 if at < text.len() { at } else { after(0, key) }
             }
             Self::Lesson => text.find("[lesson]").unwrap_or_else(|| step(0)),
-            Self::Step(nth) => step(*nth),
-            Self::Restart(nth) => after(step(*nth), "restart"),
-            Self::Line(nth, line) => after(nth.map_or(0, step), line),
+            Self::Step(index) => step(*index),
+            Self::Restart(index) => after(step(*index), "restart"),
+            Self::Line(index, line) => after(index.map_or(0, step), line),
         }
     }
 }
@@ -277,19 +279,19 @@ impl Scenario {
     ///
     /// Returns a [`ReadError`] with the file name and line number if the file is invalid.
     pub fn read(file: &str, text: &str) -> Result<Self, ReadError> {
-        let mistake = |error| ReadError::toml(file, text, &error);
-        let mut scenario: Self = toml::from_str(text).map_err(mistake)?;
-        let Written { before, after } = toml::from_str(text).map_err(mistake)?;
+        let to_read_error = |error| ReadError::toml(file, text, &error);
+        let mut scenario: Self = toml::from_str(text).map_err(to_read_error)?;
+        let SpannedScripts { before, after } = toml::from_str(text).map_err(to_read_error)?;
         let lines = before.iter().chain(&after);
         scenario.line_numbers = lines.map(|line| line_at(text, line.span().start)).collect();
         scenario
-            .check_parts()
+            .validate()
             .map_err(|(part, problem)| ReadError::at(file, text, part.find(text), problem))?;
         Ok(scenario)
     }
 
     /// Checks the constraints that span multiple fields.
-    fn check_parts(&self) -> Result<(), (Location, String)> {
+    fn validate(&self) -> Result<(), (Location, String)> {
         if self.lesson.is_some() == self.steps.is_empty() {
             let problem = "a lesson needs both `lesson` and `steps`";
             return Err((Location::Lesson, problem.to_owned()));
@@ -305,35 +307,38 @@ impl Scenario {
         let mut count = stores(&Changes::new(), Location::Key("settings"))?;
         self.check_exercise(count)?;
         check_stores(None, self.before.iter().chain(&self.after), count)?;
-        for (nth, step) in self.steps.iter().enumerate() {
-            if let Some(problem) = step.problem() {
-                return Err((Location::Step(nth), problem.to_owned()));
+        for (index, step) in self.steps.iter().enumerate() {
+            if let Some(problem) = step.validation_error() {
+                return Err((Location::Step(index), problem.to_owned()));
             }
             if let Some(changes) = &step.restart {
-                count = stores(changes, Location::Restart(nth))?;
+                count = stores(changes, Location::Restart(index))?;
                 check_stores(None, &self.before, count)?;
             }
             let until = step.until.iter().cloned();
-            let until: Vec<Line> = until.map(|one| Line::Wait(vec![one])).collect();
+            let until: Vec<Line> = until.map(|condition| Line::Wait(vec![condition])).collect();
             let lines = step.setup.iter().chain(&step.todo).chain(&until);
-            check_stores(Some(nth), lines.chain(&step.expect), count)?;
+            check_stores(Some(index), lines.chain(&step.expect), count)?;
         }
         Ok(())
     }
 
     fn check_exercise(&self, stores: u64) -> Result<(), (Location, String)> {
-        let wrong = |key, problem| Err((Location::Key(key), problem));
-        let allowed = self.allow.as_deref().map(Permission::read_all);
+        let invalid = |key, problem| Err((Location::Key(key), problem));
+        let allowed = self.allow.as_deref().map(Permission::parse_list);
         if allowed == Some(None) {
-            return wrong("allow", format!("valid values are {}", permission::WORDS));
+            return invalid(
+                "allow",
+                format!("valid values are {}", permission::VALID_NAMES),
+            );
         }
         let goal = match self.goal.as_deref().map(Goal::read) {
             None => return Ok(()),
-            Some(Err(problem)) => return wrong("goal", problem),
+            Some(Err(problem)) => return invalid("goal", problem),
             Some(Ok(goal)) => goal,
         };
         if self.lesson.is_some() {
-            return wrong(
+            return invalid(
                 "goal",
                 "a lesson cannot have `goal`; use `until` instead".to_owned(),
             );
@@ -341,7 +346,7 @@ impl Scenario {
         let may_add = allowed.flatten();
         let may_add = may_add.is_none_or(|all| all.contains(&Permission::Stores));
         match goal.stores().iter().find(|store| store.get() > stores) {
-            Some(store) if !may_add => wrong("goal", format!("there is no {store}")),
+            Some(store) if !may_add => invalid("goal", format!("there is no {store}")),
             _ => Ok(()),
         }
     }
@@ -355,7 +360,7 @@ impl Scenario {
     pub fn settings(&self, changes: &Changes) -> Result<Settings, SettingError> {
         let mut settings = Settings::default();
         for (name, value) in self.settings.iter().chain(changes) {
-            let spec = SettingSpec::named(name)?;
+            let spec = SettingSpec::by_name(name)?;
             spec.set(&mut settings, spec.parse(&value.0)?)?;
         }
         // Validate only at the end, because lowering a maximum may also require lowering the
@@ -365,7 +370,7 @@ impl Scenario {
 }
 
 impl LessonStep {
-    fn problem(&self) -> Option<&'static str> {
+    fn validation_error(&self) -> Option<&'static str> {
         let right = self.answers.iter().filter(|answer| answer.right).count();
         if !self.answers.is_empty() && right != 1 {
             Some("exactly one answer must be right")

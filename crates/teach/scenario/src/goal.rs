@@ -6,9 +6,9 @@ use types::{frame::Frame, id::StoreId, time::VirtualTime};
 use crate::{Condition, Progress};
 
 /// Maximum number of conditions in a goal.
-const CONDITIONS_MAX: usize = 20;
+const MAX_CONDITIONS: usize = 20;
 /// Prefix for a condition that must always hold.
-const ALWAYS: &str = "always ";
+const ALWAYS_PREFIX: &str = "always ";
 
 /// A goal and one run's progress toward it.
 #[derive(Debug, Clone, Default)]
@@ -38,9 +38,9 @@ impl Goal {
     pub fn read(text: &str) -> Result<Self, String> {
         let mut goal = Self::default();
         let parts: Vec<&str> = text.split(';').collect();
-        if parts.len() > CONDITIONS_MAX {
+        if parts.len() > MAX_CONDITIONS {
             return Err(format!(
-                "a goal can have at most {CONDITIONS_MAX} conditions"
+                "a goal can have at most {MAX_CONDITIONS} conditions"
             ));
         }
         for part in parts {
@@ -49,7 +49,7 @@ impl Goal {
                 let condition = Condition::try_from(text.trim().to_owned());
                 condition.map_err(|error| error.to_string())
             };
-            match part.strip_prefix(ALWAYS) {
+            match part.strip_prefix(ALWAYS_PREFIX) {
                 Some(rest) => goal.always.push(Always {
                     condition: read(rest)?,
                     has_held: false,
@@ -72,40 +72,43 @@ impl Goal {
     }
 
     /// Processes the next frame. Returns `None` while the goal is neither reached nor missed.
-    pub fn look(&mut self, frame: &Frame) -> Option<GoalResult> {
-        for one in &mut self.always {
-            let holds = one.condition.holds(frame);
-            if one.has_held && !holds {
+    pub fn evaluate(&mut self, frame: &Frame) -> Option<GoalResult> {
+        for item in &mut self.always {
+            let holds = item.condition.holds(frame);
+            if item.has_held && !holds {
                 return Some(GoalResult::Missed);
             }
-            one.has_held |= holds;
+            item.has_held |= holds;
         }
-        let is_reached = self.progress.have_held(&self.reached, frame);
+        let is_reached = self.progress.all_satisfied(&self.reached, frame);
         let is_kept = self.always.iter().all(|always| always.has_held);
         (is_reached && is_kept).then_some(GoalResult::Reached)
     }
 
     /// Returns the earliest time after `now` at which a `for` duration elapses.
     #[must_use]
-    pub fn due_after(&self, now: VirtualTime) -> Option<VirtualTime> {
-        self.progress.due_after(&self.reached, now)
+    pub fn next_deadline(&self, now: VirtualTime) -> Option<VirtualTime> {
+        self.progress.next_deadline(&self.reached, now)
     }
 
     /// Returns the `always` conditions that held earlier but do not hold in `frame`.
     #[must_use]
-    pub fn broken(&self, frame: &Frame) -> Vec<String> {
+    pub fn violated_conditions(&self, frame: &Frame) -> Vec<String> {
         let always = self.always.iter();
-        let broken = always.filter(|one| one.has_held && !one.condition.holds(frame));
-        broken.map(|one| one.condition.text.clone()).collect()
+        let broken = always.filter(|item| item.has_held && !item.condition.holds(frame));
+        broken.map(|item| item.condition.text.clone()).collect()
     }
 
     /// Returns the conditions that are not yet satisfied. `frame` must be the latest frame.
-    pub fn missing(&mut self, frame: &Frame) -> Vec<String> {
+    pub fn unmet_conditions(&mut self, frame: &Frame) -> Vec<String> {
         let holds = self.progress.observe(&self.reached, frame);
         let reached = self.reached.iter().zip(holds);
-        let always = self.always.iter().map(|one| (&one.condition, one.has_held));
+        let always = self
+            .always
+            .iter()
+            .map(|item| (&item.condition, item.has_held));
         let missing = reached.chain(always).filter(|(_, holds)| !holds);
-        missing.map(|(one, _)| one.text.clone()).collect()
+        missing.map(|(item, _)| item.text.clone()).collect()
     }
 }
 
@@ -119,18 +122,18 @@ mod tests {
 
     /// Runs `lines` on three stores with a long election timeout and returns the goal's first
     /// result.
-    fn result(goal: &str, lines: &[&str]) -> Option<GoalResult> {
+    fn first_result(goal: &str, lines: &[&str]) -> Option<GoalResult> {
         let settings = Settings {
             stores: 3,
             election_ticks: 1_000,
             ..Settings::default()
         };
         let mut run = Run::new(settings, RuleRegistries::default());
-        let mut goal = Goal::read(goal).expect("a goal");
+        let mut goal = Goal::read(goal).expect("invalid goal");
         lines.iter().find_map(|line| {
-            let line = Line::try_from((*line).to_owned()).expect("a line");
-            run.carry_out(&line).expect("it is possible");
-            goal.look(&run.frame())
+            let line = Line::try_from((*line).to_owned()).expect("invalid line");
+            run.execute(&line).expect("failed to execute");
+            goal.evaluate(&run.frame())
         })
     }
 
@@ -145,24 +148,24 @@ mod tests {
             ("leads(S2) or down(S1); down(S3)", false),
             ("op(tea or milk) = done or leads(S2)", true),
         ] {
-            let wanted = is_reached.then_some(GoalResult::Reached);
-            assert_eq!(result(goal, &lines), wanted, "{goal}");
+            let expected = is_reached.then_some(GoalResult::Reached);
+            assert_eq!(first_result(goal, &lines), expected, "{goal}");
         }
     }
 
     #[test]
     fn always_accepts_alternatives() {
         const GOAL: &str = "leads(S3); always up(S1) or up(S2)";
-        let one = ["run 100 ms", "crash S1", "campaign S3", "leads(S3)"];
-        assert_eq!(result(GOAL, &one), Some(GoalResult::Reached));
+        let single = ["run 100 ms", "crash S1", "campaign S3", "leads(S3)"];
+        assert_eq!(first_result(GOAL, &single), Some(GoalResult::Reached));
         let both = ["run 100 ms", "crash S1", "crash S2"];
-        assert_eq!(result(GOAL, &both), Some(GoalResult::Missed));
+        assert_eq!(first_result(GOAL, &both), Some(GoalResult::Missed));
     }
 
     #[test]
     fn goal_not_reached_if_always_condition_never_held() {
         let lines = ["run 100 ms", "campaign S3", "leads(S3)"];
-        assert_eq!(result("leads(S3); always down(S1)", &lines), None);
+        assert_eq!(first_result("leads(S3); always down(S1)", &lines), None);
     }
 
     #[test]

@@ -4,7 +4,7 @@
 use serde::{Deserialize, Deserializer};
 use types::{
     action::{Action, CrashMoment, MessageAction},
-    frame::{Frame, Life, StoreFrame},
+    frame::{Frame, ProcessStatus, StoreFrame},
     id::{RegionId, StoreId},
     link::LinkPlan,
     raft::Role,
@@ -17,8 +17,8 @@ use types::{
 use crate::{
     condition::Condition,
     parse::{
-        SyntaxError, duration_us, groups, link, number, one_of, read_line, region, store, stores,
-        ways,
+        SyntaxError, deserialize_line, parse_any_of, parse_duration_us, parse_groups, parse_link,
+        parse_links, parse_number, parse_region, parse_store, parse_stores,
     },
 };
 
@@ -42,10 +42,10 @@ pub struct Instruction {
 }
 
 /// A keyword and the constructor of its action.
-type OnStore = (&'static str, fn(StoreId) -> Action);
+type StoreVerb = (&'static str, fn(StoreId) -> Action);
 
 /// Keywords that apply the same action to each listed store, as in `crash S4 S5`.
-pub(crate) const ON_STORES: [OnStore; 14] = [
+pub(crate) const STORE_VERBS: [StoreVerb; 14] = [
     ("crash", |store| Action::Crash { store }),
     ("crash-before-vote", |store| {
         crash_at(store, Some(CrashMoment::BeforeVote))
@@ -65,7 +65,7 @@ pub(crate) const ON_STORES: [OnStore; 14] = [
     ("clear", |store| Action::FillDisk { store, full: false }),
     ("slow-clock", |store| drift(store, ClockRate::HALF)),
     ("fast-clock", |store| drift(store, ClockRate::DOUBLE)),
-    ("true-clock", |store| drift(store, ClockRate::TRUE)),
+    ("true-clock", |store| drift(store, ClockRate::NORMAL)),
 ];
 
 const fn crash_at(store: StoreId, moment: Option<CrashMoment>) -> Action {
@@ -85,7 +85,7 @@ enum Verb {
     /// Transfer leadership to the first store. The request goes to the second, or else to the
     /// first.
     Transfer(StoreId, Option<StoreId>),
-    /// Submit a client command, optionally via one of these stores (see `asked`).
+    /// Submit a client command, optionally via one of these stores (see `pick_target_store`).
     Submit(Command, Vec<StoreId>),
     /// Compact the log of the displayed region.
     Compact(StoreId),
@@ -110,7 +110,7 @@ impl TryFrom<String> for Line {
 
     fn try_from(text: String) -> Result<Self, SyntaxError> {
         if let Some(time) = text.strip_prefix("run ") {
-            return match duration_us(time) {
+            return match parse_duration_us(time) {
                 Ok(us) => Ok(Self::Run(us)),
                 Err(problem) => Err(SyntaxError {
                     line: text,
@@ -118,10 +118,10 @@ impl TryFrom<String> for Line {
                 }),
             };
         }
-        match verb(&text) {
+        match parse_verb(&text) {
             None => {
                 let conditions = text.split("; ");
-                let conditions = conditions.map(|one| Condition::try_from(one.to_owned()));
+                let conditions = conditions.map(|item| Condition::try_from(item.to_owned()));
                 conditions.collect::<Result<_, _>>().map(Self::Wait)
             }
             Some(Ok(verb)) => Ok(Self::Do(Instruction { text, verb })),
@@ -135,7 +135,7 @@ impl TryFrom<String> for Line {
 
 impl<'de> Deserialize<'de> for Line {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        read_line(deserializer)
+        deserialize_line(deserializer)
     }
 }
 
@@ -172,9 +172,9 @@ impl Verb {
             Self::Campaign(on) | Self::Compact(on) | Self::SplitAt(_, on) => vec![*on],
             Self::Transfer(to, via) => std::iter::once(*to).chain(*via).collect(),
             Self::ChangeJointly(_, voters, via) => voters.iter().copied().chain(*via).collect(),
-            Self::Change(_, one, other)
-            | Self::Messages(_, one, other)
-            | Self::Clog(_, one, other) => vec![*one, *other],
+            Self::Change(_, first, second)
+            | Self::Messages(_, first, second)
+            | Self::Clog(_, first, second) => vec![*first, *second],
             Self::Link(ways, _) => ways.iter().flat_map(|(from, to)| [*from, *to]).collect(),
             Self::Split(_) => Vec::new(),
         }
@@ -190,29 +190,28 @@ fn stores_of(action: &Action) -> Vec<StoreId> {
 }
 
 /// Parses an instruction. Returns `None` if the line does not start with an instruction keyword.
-fn verb(text: &str) -> Option<Result<Verb, String>> {
+fn parse_verb(text: &str) -> Option<Result<Verb, String>> {
     let (name, rest) = text.split_once(' ').unwrap_or((text, ""));
     let each = |on: Vec<StoreId>, action: &dyn Fn(StoreId) -> Action| {
         Verb::Act(on.into_iter().map(action).collect())
     };
     let only = |action| Verb::Act(vec![action]);
-    if let Some((_, action)) = ON_STORES.iter().find(|(word, _)| *word == name) {
-        return Some(stores(rest).map(|on| each(on, action)));
+    if let Some((_, action)) = STORE_VERBS.iter().find(|(word, _)| *word == name) {
+        return Some(parse_stores(rest).map(|on| each(on, action)));
     }
     let verb = match name {
-        "campaign" => store(rest).map(Verb::Campaign),
+        "campaign" => parse_store(rest).map(Verb::Campaign),
         "transfer" => match rest.split_once(" via ") {
-            Some((to, via)) => {
-                store(to).and_then(|to| store(via).map(|via| Verb::Transfer(to, Some(via))))
-            }
-            None => store(rest).map(|to| Verb::Transfer(to, None)),
+            Some((to, via)) => parse_store(to)
+                .and_then(|to| parse_store(via).map(|via| Verb::Transfer(to, Some(via)))),
+            None => parse_store(rest).map(|to| Verb::Transfer(to, None)),
         },
-        "partition" => groups(rest).map(|groups| only(Action::Partition { groups })),
+        "partition" => parse_groups(rest).map(|groups| only(Action::Partition { groups })),
         "heal" if rest.is_empty() => Ok(only(Action::Heal)),
-        "put" | "append" | "get" | "delete" => submit(name, rest),
-        "set" => set(rest).map(only),
+        "put" | "append" | "get" | "delete" => parse_submit(name, rest),
+        "set" => parse_set(rest).map(only),
         "inject" => match rest.split_once(" into ") {
-            Some((bug, on)) => stores(on).map(|on| {
+            Some((bug, on)) => parse_stores(on).map(|on| {
                 let name = Some(bug.trim().to_owned());
                 each(on, &|store| Action::Rule {
                     store,
@@ -221,37 +220,44 @@ fn verb(text: &str) -> Option<Result<Verb, String>> {
             }),
             None => Err("expected inject BUG into S1".to_owned()),
         },
-        "correct" => stores(rest).map(|on| each(on, &|store| Action::Rule { store, name: None })),
-        "compact" => store(rest).map(Verb::Compact),
+        "correct" => {
+            parse_stores(rest).map(|on| each(on, &|store| Action::Rule { store, name: None }))
+        }
+        "compact" => parse_store(rest).map(Verb::Compact),
         "split" => match rest.split_once(" via ") {
-            Some((key, via)) => store(via).map(|via| Verb::SplitAt(key.trim().to_owned(), via)),
+            Some((key, via)) => {
+                parse_store(via).map(|via| Verb::SplitAt(key.trim().to_owned(), via))
+            }
             None => Ok(Verb::Split((!rest.is_empty()).then(|| rest.to_owned()))),
         },
         "add" | "remove" => match rest.split_once(" via ") {
-            Some((on, via)) => {
-                store(on).and_then(|on| store(via).map(|via| Verb::Change(name == "add", on, via)))
-            }
+            Some((on, via)) => parse_store(on)
+                .and_then(|on| parse_store(via).map(|via| Verb::Change(name == "add", on, via))),
             None => Err("expected via, followed by the leader's store".to_owned()),
         },
-        "change" => change_jointly(rest),
-        "drop" => link(rest).map(|(from, to)| Verb::Messages(MessageAction::Drop, from, to)),
-        "hold" => link(rest).map(|(from, to)| Verb::Messages(MessageAction::Hold, from, to)),
-        "release" => link(rest).map(|(from, to)| Verb::Messages(MessageAction::Release, from, to)),
-        "block" => ways(rest).map(|ways| only(Action::Block { ways })),
+        "change" => parse_joint_change(rest),
+        "drop" => parse_link(rest).map(|(from, to)| Verb::Messages(MessageAction::Drop, from, to)),
+        "hold" => parse_link(rest).map(|(from, to)| Verb::Messages(MessageAction::Hold, from, to)),
+        "release" => {
+            parse_link(rest).map(|(from, to)| Verb::Messages(MessageAction::Release, from, to))
+        }
+        "block" => parse_links(rest).map(|ways| only(Action::Block { ways })),
         "unblock" if rest.is_empty() => Ok(only(Action::Block { ways: Vec::new() })),
         "forget-routes" if rest.is_empty() => Ok(only(Action::ForgetRoutes)),
-        "workload" => workload(rest).map(|workload| only(Action::Workload(workload))),
-        "link" => link_plan(rest),
-        "clog" | "unclog" => link(rest).map(|(from, to)| Verb::Clog(name == "clog", from, to)),
+        "workload" => parse_workload(rest).map(|workload| only(Action::Workload(workload))),
+        "link" => parse_link_plan(rest),
+        "clog" | "unclog" => {
+            parse_link(rest).map(|(from, to)| Verb::Clog(name == "clog", from, to))
+        }
         _ => return None,
     };
     Some(verb)
 }
 
 /// Parses the arguments of a client command, such as `color = red via S1`.
-fn submit(name: &str, text: &str) -> Result<Verb, String> {
+fn parse_submit(name: &str, text: &str) -> Result<Verb, String> {
     let (text, via) = match text.split_once(" via ") {
-        Some((text, via)) => (text, one_of(via)?),
+        Some((text, via)) => (text, parse_any_of(via)?),
         None => (text, Vec::new()),
     };
     let has_value = matches!(name, "put" | "append");
@@ -277,31 +283,35 @@ fn submit(name: &str, text: &str) -> Result<Verb, String> {
 }
 
 /// Parses `R1 to S3 S4 S5 via S1`.
-fn change_jointly(text: &str) -> Result<Verb, String> {
+fn parse_joint_change(text: &str) -> Result<Verb, String> {
     let (id, voters) = text
         .split_once(" to ")
         .ok_or("expected change R1 to S3 S4")?;
     let (voters, via) = match voters.split_once(" via ") {
-        Some((voters, via)) => (voters, Some(store(via)?)),
+        Some((voters, via)) => (voters, Some(parse_store(via)?)),
         None => (voters, None),
     };
-    Ok(Verb::ChangeJointly(region(id)?, stores(voters)?, via))
+    Ok(Verb::ChangeJointly(
+        parse_region(id)?,
+        parse_stores(voters)?,
+        via,
+    ))
 }
 
 /// Parses `S1 -> S2: latency_ms_max = 300, loss_permille = 100`.
-fn link_plan(text: &str) -> Result<Verb, String> {
+fn parse_link_plan(text: &str) -> Result<Verb, String> {
     let (on, settings) = text.split_once(':').unwrap_or((text, ""));
-    let settings = settings.split(',').filter(|one| !one.trim().is_empty());
-    let read = |one: &str| {
-        let (name, value) = one.split_once('=').ok_or("write latency_ms_max = 300")?;
+    let settings = settings.split(',').filter(|item| !item.trim().is_empty());
+    let read = |item: &str| {
+        let (name, value) = item.split_once('=').ok_or("expected NAME = VALUE")?;
         let name = name.trim();
         match LINK_SETTINGS.iter().any(|(known, ..)| *known == name) {
-            true => Ok((name.to_owned(), number(value)?)),
+            true => Ok((name.to_owned(), parse_number(value)?)),
             false => Err(format!("unknown link setting {name:?}")),
         }
     };
     let settings = settings.map(read).collect::<Result<_, String>>()?;
-    Ok(Verb::Link(ways(on)?, settings))
+    Ok(Verb::Link(parse_links(on)?, settings))
 }
 
 /// The name of a per-link setting and an accessor for its `LinkPlan` field.
@@ -317,19 +327,19 @@ pub(crate) const LINK_SETTINGS: [LinkSetting; 6] = [
 ];
 
 /// Parses `per_second = 50, keys = 1`, `off`, or an empty string for the default workload.
-fn workload(text: &str) -> Result<Option<Workload>, String> {
+fn parse_workload(text: &str) -> Result<Option<Workload>, String> {
     if text == "off" {
         return Ok(None);
     }
     let mut workload = Workload::default();
-    for one in text.split(',').filter(|one| !one.trim().is_empty()) {
-        let (name, value) = one
+    for item in text.split(',').filter(|item| !item.trim().is_empty()) {
+        let (name, value) = item
             .split_once('=')
             .ok_or("expected workload per_second = 50")?;
         let name = name.trim();
         let parameter = WORKLOAD_PARAMETERS.iter().find(|known| known.name == name);
         let parameter = parameter.ok_or_else(|| format!("unknown workload setting {name:?}"))?;
-        *(parameter.place)(&mut workload) = u32::try_from(number(value)?).unwrap_or(u32::MAX);
+        *(parameter.place)(&mut workload) = u32::try_from(parse_number(value)?).unwrap_or(u32::MAX);
     }
     match workload.invalid_parameter() {
         Some(parameter) => {
@@ -341,10 +351,10 @@ fn workload(text: &str) -> Result<Option<Workload>, String> {
 }
 
 /// Parses `election_ticks = 10`.
-fn set(text: &str) -> Result<Action, String> {
+fn parse_set(text: &str) -> Result<Action, String> {
     let (name, value) = text.split_once('=').ok_or("expected set NAME = 10")?;
     let name = name.trim().to_owned();
-    number(value).map(|value| Action::Set { name, value })
+    parse_number(value).map(|value| Action::Set { name, value })
 }
 
 impl Instruction {
@@ -360,8 +370,10 @@ impl Instruction {
         };
         let action = match &self.verb {
             Verb::Act(actions) => return actions.clone(),
-            Verb::Link(ways, settings) => return links_changed(frame, ways, settings),
-            Verb::Messages(action, from, to) => return messages(frame, *action, (*from, *to)),
+            Verb::Link(ways, settings) => return link_actions(frame, ways, settings),
+            Verb::Messages(action, from, to) => {
+                return message_actions(frame, *action, (*from, *to));
+            }
             Verb::Campaign(store) => admin(*store, AdminCommand::Campaign),
             Verb::Transfer(to, Some(StoreId::SCHEDULER)) => {
                 let to = *to;
@@ -375,7 +387,7 @@ impl Instruction {
                 admin(via.unwrap_or(*to), command)
             }
             Verb::Submit(command, via) => {
-                let Some(via) = asked(frame, via) else {
+                let Some(via) = pick_target_store(frame, via) else {
                     return Vec::new();
                 };
                 let command = command.clone();
@@ -405,7 +417,7 @@ impl Instruction {
                 admin(*via, AdminCommand::Step(OperatorStep::RemovePeer { peer }))
             }
             Verb::ChangeJointly(region, voters, via) => {
-                let action = voters_changed(frame, *region, voters, *via);
+                let action = change_voters_action(frame, *region, voters, *via);
                 return action.into_iter().collect();
             }
             Verb::Clog(clogged, from, to) => Action::Link {
@@ -413,7 +425,7 @@ impl Instruction {
                 to: *to,
                 plan: clogged.then(|| LinkPlan {
                     clogged: true,
-                    ..LinkPlan::of(&frame.settings)
+                    ..LinkPlan::from_settings(&frame.settings)
                 }),
             },
         };
@@ -421,14 +433,14 @@ impl Instruction {
     }
 }
 
-fn voters_changed(
+fn change_voters_action(
     frame: &Frame,
     region: RegionId,
     voters: &[StoreId],
     via: Option<StoreId>,
 ) -> Option<Action> {
     let mut regions = frame.regions.iter();
-    let leader = regions.find(|one| one.region.id == region)?.leader;
+    let leader = regions.find(|item| item.region.id == region)?.leader;
     let voters = voters.to_vec();
     let command = AdminCommand::ChangeVoters { voters };
     Some(Action::Admin {
@@ -437,15 +449,15 @@ fn voters_changed(
     })
 }
 
-fn links_changed(
+fn link_actions(
     frame: &Frame,
     ways: &[(StoreId, StoreId)],
     settings: &[(String, u64)],
 ) -> Vec<Action> {
-    let mut plan = LinkPlan::of(&frame.settings);
+    let mut plan = LinkPlan::from_settings(&frame.settings);
     for (name, value) in settings {
         let known = LINK_SETTINGS.iter().find(|(known, _)| known == name);
-        let (_, place) = known.expect("it was read");
+        let (_, place) = known.expect("known setting");
         *place(&mut plan) = *value;
     }
     let plan = (!settings.is_empty()).then_some(plan);
@@ -459,16 +471,16 @@ fn links_changed(
 /// Picks the store to send a request to: the only one listed, or the leader among several. Returns
 /// `Some(None)` for an empty list, which leaves routing to the client, and `None` if none of
 /// several stores is a leader.
-fn asked(frame: &Frame, via: &[StoreId]) -> Option<Option<StoreId>> {
+fn pick_target_store(frame: &Frame, via: &[StoreId]) -> Option<Option<StoreId>> {
     match via {
         [] => Some(None),
         [only] => Some(Some(*only)),
         several => {
-            let leads = |store: &&StoreFrame| {
-                let runs = matches!(store.life, Life::Up | Life::Late);
-                runs && store.role == Role::Leader && several.contains(&store.id)
+            let is_leader = |store: &&StoreFrame| {
+                let is_running = matches!(store.life, ProcessStatus::Up | ProcessStatus::Late);
+                is_running && store.role == Role::Leader && several.contains(&store.id)
             };
-            let leading = frame.stores.iter().filter(leads);
+            let leading = frame.stores.iter().filter(is_leader);
             leading
                 .max_by_key(|store| store.term)
                 .map(|store| Some(store.id))
@@ -476,11 +488,15 @@ fn asked(frame: &Frame, via: &[StoreId]) -> Option<Option<StoreId>> {
     }
 }
 
-fn messages(frame: &Frame, action: MessageAction, (from, to): (StoreId, StoreId)) -> Vec<Action> {
+fn message_actions(
+    frame: &Frame,
+    action: MessageAction,
+    (from, to): (StoreId, StoreId),
+) -> Vec<Action> {
     let is_held = matches!(action, MessageAction::Release);
     let between = frame.messages.iter().filter(|message| {
-        let is_right = message.from == from && message.to == to;
-        is_right && message.held.is_some() == is_held
+        let is_on_link = message.from == from && message.to == to;
+        is_on_link && message.held.is_some() == is_held
     });
     let handle = |message: &types::frame::MessageFrame| Action::Message {
         id: message.id,

@@ -11,11 +11,11 @@ use types::permission::Permission;
 use crate::{Changes, Line, ReadError, Scenario};
 
 /// Maximum file size, in bytes.
-const BYTES_MAX: usize = 256 * 1_024;
+const MAX_FILE_BYTES: usize = 256 * 1_024;
 /// Maximum number of chapters in a playlist.
-const CHAPTERS_MAX: usize = 40;
+const MAX_CHAPTERS: usize = 40;
 /// Display name for a file without a URL.
-const NAMELESS: &str = "the file";
+const DEFAULT_FILE_NAME: &str = "the file";
 
 /// An ordered list of scenes for a lecture.
 #[derive(Deserialize)]
@@ -31,19 +31,19 @@ struct Playlist {
 ///
 /// Returns [`ReadError`] if the file failed to load, is too large or is invalid.
 pub fn read_for_page(address: Option<&str>, text: Option<&str>) -> Result<FromLesson, ReadError> {
-    let name = address.map_or(NAMELESS, |address| split(address).1);
+    let name = address.map_or(DEFAULT_FILE_NAME, |address| split_url(address).1);
     // Some servers respond with an HTML page when the file does not exist.
     let Some(text) = text.filter(|text| !text.trim_start().starts_with('<')) else {
-        let address = address.unwrap_or(NAMELESS).to_owned();
+        let address = address.unwrap_or(DEFAULT_FILE_NAME).to_owned();
         return Err(ReadError::NotLoaded { address });
     };
-    if text.len() > BYTES_MAX {
-        let problem = format!("a file can be at most {} KB", BYTES_MAX / 1_024);
-        return Err(ReadError::at(name, text, BYTES_MAX, problem));
+    if text.len() > MAX_FILE_BYTES {
+        let problem = format!("a file can be at most {} KB", MAX_FILE_BYTES / 1_024);
+        return Err(ReadError::at(name, text, MAX_FILE_BYTES, problem));
     }
     let is_playlist = |line: &str| line.split('=').next().map(str::trim) == Some("chapters");
     if text.lines().any(is_playlist) {
-        return chapters(address, name, text).map(FromLesson::Playlist);
+        return parse_playlist(address, name, text).map(FromLesson::Playlist);
     }
     let scenario = Scenario::read(name, text)?;
     let stem = name.trim_end_matches(".toml");
@@ -56,17 +56,17 @@ pub fn read_for_page(address: Option<&str>, text: Option<&str>) -> Result<FromLe
         name: name.to_owned(),
         text: text.to_owned(),
         title,
-        allowed: scenario.allow.as_deref().and_then(Permission::read_all),
-        scene: scenario.lesson.is_none().then(|| scene(&scenario)),
+        allowed: scenario.allow.as_deref().and_then(Permission::parse_list),
+        scene: scenario.lesson.is_none().then(|| to_scene(&scenario)),
         caption: scenario.caption,
         goal: scenario.goal,
     })))
 }
 
-fn scene(scenario: &Scenario) -> Scene {
+fn to_scene(scenario: &Scenario) -> Scene {
     let settings = scenario.settings(&Changes::new());
     Scene {
-        settings: settings.expect("they were checked when the file was read"),
+        settings: settings.expect("settings were validated during parsing"),
         lines: scenario.before.iter().map(Line::text).collect(),
         sequel: scenario.after.iter().map(Line::text).collect(),
         line_numbers: scenario.line_numbers.clone(),
@@ -74,28 +74,28 @@ fn scene(scenario: &Scenario) -> Scene {
 }
 
 /// Splits a URL into its directory (with the trailing slash) and its file name.
-fn split(address: &str) -> (&str, &str) {
+fn split_url(address: &str) -> (&str, &str) {
     let path = address.split(['?', '#']).next().unwrap_or_default();
     path.split_at(path.rfind('/').map_or(0, |slash| slash + 1))
 }
 
-fn chapters(address: Option<&str>, name: &str, text: &str) -> Result<Vec<String>, ReadError> {
+fn parse_playlist(address: Option<&str>, name: &str, text: &str) -> Result<Vec<String>, ReadError> {
     let Playlist { chapters } =
         toml::from_str(text).map_err(|error| ReadError::toml(name, text, &error))?;
-    if !(1..=CHAPTERS_MAX).contains(&chapters.get_ref().len()) {
-        let problem = format!("a playlist must have 1 to {CHAPTERS_MAX} chapters");
+    if !(1..=MAX_CHAPTERS).contains(&chapters.get_ref().len()) {
+        let problem = format!("a playlist must have 1 to {MAX_CHAPTERS} chapters");
         return Err(ReadError::at(name, text, chapters.span().start, problem));
     }
     let read = |chapter: &Spanned<String>| {
-        let found = locate(chapter.get_ref(), address);
+        let found = resolve_chapter(chapter.get_ref(), address);
         found.map_err(|problem| ReadError::at(name, text, chapter.span().start, problem))
     };
     chapters.get_ref().iter().map(read).collect()
 }
 
 /// Resolves a chapter to a scene ID or a URL, given the playlist's URL.
-fn locate(chapter: &str, playlist: Option<&str>) -> Result<String, String> {
-    let is_file = split(chapter).1.ends_with(".toml");
+fn resolve_chapter(chapter: &str, playlist: Option<&str>) -> Result<String, String> {
+    let is_file = split_url(chapter).1.ends_with(".toml");
     if protocol::SCENES.contains(&chapter) || (is_file && chapter.contains("://")) {
         return Ok(chapter.to_owned());
     }
@@ -105,7 +105,7 @@ fn locate(chapter: &str, playlist: Option<&str>) -> Result<String, String> {
             protocol::SCENES.join(", ")
         )),
         Some(playlist) if !chapter.starts_with('/') => {
-            Ok(format!("{}{chapter}", split(playlist).0))
+            Ok(format!("{}{chapter}", split_url(playlist).0))
         }
         _ => Err(format!("use the full URL of {chapter:?}: https://…")),
     }
@@ -117,9 +117,9 @@ mod tests {
 
     const URL: &str = "https://uni.example/ds/week5.toml?v=2/3";
 
-    fn refusal(address: Option<&str>, text: Option<&str>) -> String {
+    fn error_message(address: Option<&str>, text: Option<&str>) -> String {
         read_for_page(address, text)
-            .expect_err("it is refused")
+            .expect_err("the file should be rejected")
             .to_string()
     }
 
@@ -128,13 +128,13 @@ mod tests {
         let text = "caption.zh = '让 S2 当选'\ngoal = 'leads(S2)'\nallow = 'crash restart'\n\
             before = [\n  # campaign S1\n  'campaign S1', 'leads(S1)']\nafter = ['run 1 s']";
         let Ok(FromLesson::File(file)) = read_for_page(Some(URL), Some(text)) else {
-            panic!("it is no scenario");
+            panic!("expected a scenario");
         };
         assert_eq!((&*file.name, &*file.title.en), ("week5.toml", "week5"));
-        assert_eq!(file.caption.expect("a caption").en, "让 S2 当选");
+        assert_eq!(file.caption.expect("missing caption").en, "让 S2 当选");
         let allowed = vec![Permission::Crash, Permission::Restart];
         assert_eq!(file.allowed, Some(allowed));
-        let scene = file.scene.expect("it is no lesson");
+        let scene = file.scene.expect("expected a scene");
         assert_eq!(scene.lines, ["campaign S1", "leads(S1)"]);
         assert_eq!(scene.line_numbers, [6, 6, 7]);
     }
@@ -142,18 +142,18 @@ mod tests {
     #[test]
     fn playlist_resolves_relative_urls() {
         let text = "chapters = ['figure-8', 'more/a.toml', 'https://other.example/b.toml']";
-        let wanted = [
+        let expected = [
             "figure-8",
             "https://uni.example/ds/more/a.toml",
             "https://other.example/b.toml",
         ];
-        let wanted = FromLesson::Playlist(wanted.map(str::to_owned).into());
-        assert_eq!(read_for_page(Some(URL), Some(text)).ok(), Some(wanted));
+        let expected = FromLesson::Playlist(expected.map(str::to_owned).into());
+        assert_eq!(read_for_page(Some(URL), Some(text)).ok(), Some(expected));
     }
 
     #[test]
     fn playlist_error_reports_line_number() {
-        for (text, wanted) in [
+        for (text, expected) in [
             (
                 "chapters = [\n'election',\n'figure-9']",
                 "line 3: \"figure-9\" is neither",
@@ -165,22 +165,22 @@ mod tests {
                 "line 2: unknown field `goal`",
             ),
         ] {
-            let refusal = refusal(Some(URL), Some(text));
+            let error_message = error_message(Some(URL), Some(text));
             assert!(
-                refusal.starts_with(&format!("week5.toml, {wanted}")),
-                "{refusal}"
+                error_message.starts_with(&format!("week5.toml, {expected}")),
+                "{error_message}"
             );
         }
-        let dropped = refusal(None, Some("chapters = ['a.toml']"));
+        let dropped = error_message(None, Some("chapters = ['a.toml']"));
         assert!(dropped.contains("full URL"), "{dropped}");
     }
 
     #[test]
     fn rejects_missing_html_and_oversized_files() {
         for text in [None, Some("\n<!doctype html>")] {
-            assert!(refusal(Some(URL), text).contains("could not be loaded"));
+            assert!(error_message(Some(URL), text).contains("could not be loaded"));
         }
-        let long = "#".repeat(BYTES_MAX + 1);
-        assert!(refusal(None, Some(&long)).contains("at most 256 KB"));
+        let long = "#".repeat(MAX_FILE_BYTES + 1);
+        assert!(error_message(None, Some(&long)).contains("at most 256 KB"));
     }
 }

@@ -24,7 +24,7 @@ mod requests;
 mod run;
 mod script;
 
-pub use check::{CheckError, Place, check};
+pub use check::{CheckError, Section, check};
 pub use condition::{Condition, DEFAULT_TIMEOUT_MS, Progress};
 pub use export::{line_of, write};
 pub use file::{Changes, LessonStep, ReadError, Scenario, SettingText};
@@ -35,7 +35,7 @@ pub use parse::SyntaxError;
 pub use player::{LessonPlayer, Reaction};
 pub use requests::Requests;
 pub use run::{Run, RunError, run};
-pub use script::{Script, Todo};
+pub use script::{Script, ScriptStep};
 
 /// The built-in scenes as pairs of ID and file contents, in menu order.
 pub const SCENES: [(&str, &str); 9] = [
@@ -86,6 +86,6 @@ impl Scenario {
     #[must_use]
     pub fn named(id: &str) -> Option<Self> {
         let (_, text) = SCENES.iter().find(|(name, _)| *name == id)?;
-        Some(Self::read(id, text).expect("a test reads every file"))
+        Some(Self::read(id, text).expect("invalid built-in scene"))
     }
 }

@@ -23,7 +23,7 @@ pub struct SyntaxError {
 
 /// Deserializes a line so that an error points to the line itself. With `#[serde(try_from)]`, it
 /// would point to the enclosing array.
-pub(crate) fn read_line<'de, T, D>(deserializer: D) -> Result<T, D::Error>
+pub(crate) fn deserialize_line<'de, T, D>(deserializer: D) -> Result<T, D::Error>
 where
     T: TryFrom<String, Error = SyntaxError>,
     D: Deserializer<'de>,
@@ -83,7 +83,7 @@ impl Bound {
 }
 
 /// Splits `text` at the first comparison operator.
-pub(crate) fn compared(text: &str) -> Option<(&str, Comparison, &str)> {
+pub(crate) fn split_comparison(text: &str) -> Option<(&str, Comparison, &str)> {
     let at = text.find(['>', '<', '='])?;
     let (head, tail) = text.split_at(at);
     let mut all = Comparison::ALL.iter();
@@ -91,36 +91,36 @@ pub(crate) fn compared(text: &str) -> Option<(&str, Comparison, &str)> {
     Some((head.trim(), *comparison, tail[sign.len()..].trim()))
 }
 
-pub(crate) fn number(text: &str) -> Result<u64, String> {
+pub(crate) fn parse_number(text: &str) -> Result<u64, String> {
     let number = text.trim().parse::<u64>().ok();
     let number = number.filter(|number| *number <= types::id::MAX_SAFE);
     number.ok_or_else(|| format!("{text:?} is not a number"))
 }
 
 /// Parses `S1` or `scheduler`.
-pub(crate) fn store(text: &str) -> Result<StoreId, String> {
+pub(crate) fn parse_store(text: &str) -> Result<StoreId, String> {
     if text.trim() == "scheduler" {
         return Ok(StoreId::SCHEDULER);
     }
     let digits = text.trim().strip_prefix('S');
-    let id = digits.and_then(|digits| number(digits).ok());
+    let id = digits.and_then(|digits| parse_number(digits).ok());
     id.map(StoreId::new)
         .ok_or_else(|| format!("{text:?} is not a store; use the form S1"))
 }
 
 /// Parses `R1`.
-pub(crate) fn region(text: &str) -> Result<RegionId, String> {
+pub(crate) fn parse_region(text: &str) -> Result<RegionId, String> {
     let digits = text.trim().strip_prefix('R');
-    let id = digits.and_then(|digits| number(digits).ok());
+    let id = digits.and_then(|digits| parse_number(digits).ok());
     id.map(RegionId::new)
         .ok_or_else(|| format!("{text:?} is not a region; use the form R1"))
 }
 
 /// Parses a nonempty list of stores: `S1 S2`.
-pub(crate) fn stores(text: &str) -> Result<Vec<StoreId>, String> {
+pub(crate) fn parse_stores(text: &str) -> Result<Vec<StoreId>, String> {
     let stores: Vec<StoreId> = text
         .split_whitespace()
-        .map(store)
+        .map(parse_store)
         .collect::<Result<_, _>>()?;
     if stores.is_empty() {
         return Err("a store is missing".to_owned());
@@ -129,35 +129,35 @@ pub(crate) fn stores(text: &str) -> Result<Vec<StoreId>, String> {
 }
 
 /// Parses a list of alternative stores: `S3|S4|S5`.
-pub(crate) fn one_of(text: &str) -> Result<Vec<StoreId>, String> {
-    text.split('|').map(store).collect()
+pub(crate) fn parse_any_of(text: &str) -> Result<Vec<StoreId>, String> {
+    text.split('|').map(parse_store).collect()
 }
 
 /// Parses `S1 S2 | S3 S4 S5`.
-pub(crate) fn groups(text: &str) -> Result<Vec<Vec<StoreId>>, String> {
-    text.split('|').map(stores).collect()
+pub(crate) fn parse_groups(text: &str) -> Result<Vec<Vec<StoreId>>, String> {
+    text.split('|').map(parse_stores).collect()
 }
 
 /// Parses `S1 -> S2`.
-pub(crate) fn link(text: &str) -> Result<(StoreId, StoreId), String> {
-    let (from, to) = text.split_once("->").ok_or("write S1 -> S2")?;
-    Ok((store(from)?, store(to)?))
+pub(crate) fn parse_link(text: &str) -> Result<(StoreId, StoreId), String> {
+    let (from, to) = text.split_once("->").ok_or("expected S1 -> S2")?;
+    Ok((parse_store(from)?, parse_store(to)?))
 }
 
 /// Parses directed links: `S1 -> S2, S1 -> S3`, or `S1 S2` for both directions.
-pub(crate) fn ways(text: &str) -> Result<Vec<(StoreId, StoreId)>, String> {
+pub(crate) fn parse_links(text: &str) -> Result<Vec<(StoreId, StoreId)>, String> {
     if text.contains("->") {
-        return text.split(',').map(link).collect();
+        return text.split(',').map(parse_link).collect();
     }
-    match stores(text)?[..] {
+    match parse_stores(text)?[..] {
         [one, other] => Ok(vec![(one, other), (other, one)]),
-        _ => Err("write S1 S2, or S1 -> S2".to_owned()),
+        _ => Err("expected S1 S2 or S1 -> S2".to_owned()),
     }
 }
 
 /// Parses `2 s` or `300 ms` into milliseconds.
-pub(crate) fn duration_ms(text: &str) -> Result<u64, String> {
-    let us = duration_us(text)?;
+pub(crate) fn parse_duration_ms(text: &str) -> Result<u64, String> {
+    let us = parse_duration_us(text)?;
     let is_whole = us.is_multiple_of(US_PER_MS);
     is_whole
         .then_some(us / US_PER_MS)
@@ -165,24 +165,24 @@ pub(crate) fn duration_ms(text: &str) -> Result<u64, String> {
 }
 
 /// Maximum duration in a line (one hour), in microseconds.
-const TIME_US_MAX: u64 = 3_600_000 * US_PER_MS;
+const MAX_DURATION_US: u64 = 3_600_000 * US_PER_MS;
 
 /// Parses `2 s`, `300 ms` or `300.25 ms` into microseconds.
-pub(crate) fn duration_us(text: &str) -> Result<u64, String> {
-    let wrong = || format!("{text:?} is not a duration; use the form 2 s or 300 ms");
+pub(crate) fn parse_duration_us(text: &str) -> Result<u64, String> {
+    let invalid = || format!("{text:?} is not a duration; use the form 2 s or 300 ms");
     let (count, unit) = match text.trim().split_once(' ') {
         Some((count, "s")) => (count, 1_000 * US_PER_MS),
         Some((count, "ms")) => (count, US_PER_MS),
-        _ => return Err(wrong()),
+        _ => return Err(invalid()),
     };
-    let (whole, part) = count.split_once('.').unwrap_or((count, "0"));
-    if part.len() > 3 {
-        return Err(wrong());
+    let (whole, fraction) = count.split_once('.').unwrap_or((count, "0"));
+    if fraction.len() > 3 {
+        return Err(invalid());
     }
-    let thousandths = number(&format!("{part:0<3}"))?;
-    let whole = number(whole)?.checked_mul(unit).ok_or_else(wrong)?;
+    let thousandths = parse_number(&format!("{fraction:0<3}"))?;
+    let whole = parse_number(whole)?.checked_mul(unit).ok_or_else(invalid)?;
     let us = whole.saturating_add(thousandths * unit / 1_000);
-    match us <= TIME_US_MAX {
+    match us <= MAX_DURATION_US {
         true => Ok(us),
         false => Err(format!("{text:?} is longer than an hour")),
     }

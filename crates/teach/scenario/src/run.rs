@@ -1,7 +1,7 @@
 //! Runs scenarios in the simulator.
 
 use cluster::{
-    HistoryJudge, Recording, RuleRegistries, Server,
+    HistoryChecker, Recording, RuleRegistries, Server,
     replay::Goal,
     sim::{Simulation, SimulationConfig},
 };
@@ -14,7 +14,7 @@ use types::{
 
 use crate::{
     Changes, Condition, Instruction, Line, Scenario,
-    condition::{Progress, limit_us},
+    condition::{Progress, max_timeout_us},
 };
 
 /// Maximum interval between condition checks on an idle cluster, in virtual microseconds.
@@ -36,13 +36,13 @@ pub enum RunError {
     },
     /// An instruction has no target.
     #[error("{line:?}: the instruction has no target")]
-    NothingThere {
+    NoTarget {
         /// The source text of the line.
         line: String,
     },
     /// A wait timed out.
     #[error("timed out waiting for {missing:?}")]
-    Waits {
+    Timeout {
         /// The conditions that still did not hold.
         missing: Vec<String>,
     },
@@ -77,16 +77,16 @@ pub fn run(
     let mut run = Run::new(settings, rule_registries);
     run.report = report;
     let mut numbers = scenario.line_numbers.iter();
-    let mut carry_out = |run: &mut Run, line| {
+    let mut execute = |run: &mut Run, line| {
         let number = numbers.next().copied().unwrap_or_default();
         let error = |error| RunError::Line {
             number,
             error: Box::new(error),
         };
-        run.carry_out(line).map_err(error)
+        run.execute(line).map_err(error)
     };
     for line in &scenario.before {
-        carry_out(&mut run, line)?;
+        execute(&mut run, line)?;
     }
     let Frame { event, now, .. } = run.frame();
     if !scenario.after.is_empty() {
@@ -94,7 +94,7 @@ pub fn run(
         run.sim.run_until(now.plus(1));
     }
     for line in &scenario.after {
-        carry_out(&mut run, line)?;
+        execute(&mut run, line)?;
     }
     let now = Some(now);
     Ok((run.recording()?, Goal::Event { event, now }))
@@ -104,7 +104,7 @@ pub fn run(
 #[derive(Debug, Clone)]
 pub struct Run {
     sim: Simulation<Server>,
-    judge: HistoryJudge,
+    checker: HistoryChecker,
     report: fn(VirtualTime),
 }
 
@@ -120,11 +120,11 @@ impl Run {
         config.cluster.settings = settings;
         config.host.catch_panics = true;
         let mut sim = Simulation::with_setup(config, rule_registries);
-        sim.conductor_mut().watch();
+        sim.conductor_mut().enable_invariant_checks();
         sim.conductor_mut().record_ui_client();
         Self {
             sim,
-            judge: HistoryJudge::new(true),
+            checker: HistoryChecker::new(true),
             report: |_| (),
         }
     }
@@ -132,10 +132,10 @@ impl Run {
     /// Returns the current frame, including the linearizability verdict.
     pub fn frame(&mut self) -> Frame {
         for event in self.sim.conductor_mut().take_history().events {
-            self.judge.take(&event);
+            self.checker.observe(&event);
         }
         let mut frame = self.sim.conductor_mut().frame();
-        frame.checks.history = self.judge.check();
+        frame.checks.history = self.checker.check();
         frame
     }
 
@@ -144,7 +144,7 @@ impl Run {
     /// # Errors
     ///
     /// Returns [`RunError`] if an instruction has no target or is rejected, or a wait times out.
-    pub fn carry_out(&mut self, line: &Line) -> Result<(), RunError> {
+    pub fn execute(&mut self, line: &Line) -> Result<(), RunError> {
         match line {
             Line::Do(instruction) => self.act(instruction),
             Line::Run(us) => {
@@ -162,7 +162,7 @@ impl Run {
         let line = || instruction.text.clone();
         let actions = instruction.actions(&self.frame());
         if actions.is_empty() {
-            return Err(RunError::NothingThere { line: line() });
+            return Err(RunError::NoTarget { line: line() });
         }
         for action in actions {
             let acted = self.sim.act(action);
@@ -175,9 +175,9 @@ impl Run {
     ///
     /// # Errors
     ///
-    /// Returns [`RunError::Waits`] once the longest of their timeouts has elapsed.
+    /// Returns [`RunError::Timeout`] once the longest of their timeouts has elapsed.
     pub fn wait(&mut self, conditions: &[Condition]) -> Result<(), RunError> {
-        let end = self.sim.conductor().now().plus(limit_us(conditions));
+        let end = self.sim.conductor().now().plus(max_timeout_us(conditions));
         let mut progress = Progress::default();
         loop {
             let holds = progress.observe(conditions, &self.frame());
@@ -189,7 +189,7 @@ impl Run {
             if now >= end {
                 let missing = conditions.iter().zip(holds).filter(|(_, holds)| !holds);
                 let missing = missing.map(|(condition, _)| condition.text.clone());
-                return Err(RunError::Waits {
+                return Err(RunError::Timeout {
                     missing: missing.collect(),
                 });
             }

@@ -9,7 +9,7 @@ use types::{
     time::{US_PER_MS, VirtualTime},
 };
 
-use crate::{Line, Progress, condition::limit_us};
+use crate::{Line, Progress, condition::max_timeout_us};
 
 /// Maximum interval between condition checks on an idle cluster, in virtual microseconds.
 const POLL_INTERVAL_US: u64 = 50 * US_PER_MS;
@@ -29,11 +29,11 @@ pub struct Script {
 
 /// What the caller should do next.
 #[derive(Debug, PartialEq, Eq)]
-pub enum Todo {
+pub enum ScriptStep {
     /// Execute these actions, then poll again.
     Act(Vec<Action>),
     /// Run one round, no further than this time, then poll again.
-    Pass(VirtualTime),
+    Advance(VirtualTime),
     /// The script has finished.
     End,
 }
@@ -70,7 +70,7 @@ impl Script {
 
     /// Attaches source line numbers for error messages.
     #[must_use]
-    pub fn numbered(self, line_numbers: &[u32]) -> Self {
+    pub fn with_line_numbers(self, line_numbers: &[u32]) -> Self {
         let line_numbers = line_numbers.to_vec();
         Self {
             line_numbers,
@@ -81,7 +81,7 @@ impl Script {
     /// Returns an error prefix such as `line 7: ` for the line that [`Script::next`] last
     /// processed, or an empty string if there are no line numbers.
     #[must_use]
-    pub fn place(&self) -> String {
+    pub fn error_prefix(&self) -> String {
         let number = self.line_numbers.iter().rev().nth(self.following);
         number.map_or_else(String::new, |number| format!("line {number}: "))
     }
@@ -91,24 +91,24 @@ impl Script {
     /// # Errors
     ///
     /// Returns a message if an instruction has no target or a wait times out.
-    pub fn next(&mut self, frame: &Frame) -> Result<Todo, String> {
+    pub fn next(&mut self, frame: &Frame) -> Result<ScriptStep, String> {
         loop {
             let since = *self.since.get_or_insert(frame.now);
             self.following = self.lines.len().saturating_sub(1);
             let until = match self.lines.front() {
-                None => return Ok(Todo::End),
+                None => return Ok(ScriptStep::End),
                 Some(Line::Do(instruction)) => {
                     let actions = instruction.actions(frame);
                     if actions.is_empty() {
                         return Err(format!("{:?} has no target", instruction.text));
                     }
                     self.pop();
-                    return Ok(Todo::Act(actions));
+                    return Ok(ScriptStep::Act(actions));
                 }
                 Some(Line::Run(us)) => Some(since.plus(*us)),
                 Some(line @ Line::Wait(conditions)) => {
-                    let end = since.plus(limit_us(conditions));
-                    let holds = self.progress.have_held(conditions, frame);
+                    let end = since.plus(max_timeout_us(conditions));
+                    let holds = self.progress.all_satisfied(conditions, frame);
                     if !holds && frame.now >= end {
                         return Err(format!("timed out waiting for {:?}", line.text()));
                     }
@@ -116,7 +116,7 @@ impl Script {
                 }
             };
             if let Some(until) = until.filter(|until| frame.now < *until) {
-                return Ok(Todo::Pass(until));
+                return Ok(ScriptStep::Advance(until));
             }
             self.pop();
         }
@@ -137,20 +137,20 @@ impl Script {
 
     /// Returns whether the next line waits for a duration or for conditions.
     #[must_use]
-    pub fn waits(&self) -> bool {
+    pub fn is_waiting(&self) -> bool {
         matches!(self.lines.front(), Some(Line::Run(_) | Line::Wait(_)))
     }
 
     /// Skips completed waits up to the next instruction, for a run that is driven externally. Waits
     /// never time out. Returns the time at which the current wait's duration elapses, if any.
-    pub fn pass_waits(&mut self, frame: &Frame) -> Option<VirtualTime> {
+    pub fn skip_finished_waits(&mut self, frame: &Frame) -> Option<VirtualTime> {
         loop {
             let since = *self.since.get_or_insert(frame.now);
             match self.lines.front()? {
                 Line::Do(_) => return None,
                 Line::Run(us) if frame.now < since.plus(*us) => return Some(since.plus(*us)),
-                Line::Wait(all) if !self.progress.have_held(all, frame) => {
-                    return self.progress.due_after(all, frame.now);
+                Line::Wait(all) if !self.progress.all_satisfied(all, frame) => {
+                    return self.progress.next_deadline(all, frame.now);
                 }
                 Line::Run(_) | Line::Wait(_) => self.pop(),
             }

@@ -18,12 +18,15 @@ use cluster::{
 };
 use scenario::{
     Condition,
-    bug::{BugRun, SETTLE_MS, first_difference, leader, other_schedule, record, show},
+    bug::{
+        BugRun, SETTLE_MS, current_leader, find_other_schedule, first_difference, record,
+        run_until_visible,
+    },
 };
 use symptoms::{Demo, Library};
 use types::{
     disk::{Row, RowKey},
-    frame::{Frame, Life, OperationState},
+    frame::{Frame, OperationState, ProcessStatus},
     time::VirtualTime,
     verdict::Violation,
 };
@@ -31,18 +34,18 @@ use types::{
 use support::on_two_threads;
 
 /// The number of seeds in the default run, and the total including the ignored test.
-const SEEDS: (u64, u64) = (2, 5);
+const SEED_COUNTS: (u64, u64) = (2, 5);
 
 /// Summarizes the effects that a user could see on the page.
 fn visible_effects(run: &mut BugRun) -> BTreeSet<String> {
     let mut seen = BTreeSet::new();
     if let Some(violation) = run.sim.conductor().violation() {
-        let words = violation.to_string();
-        seen.insert(words.split(' ').next().unwrap_or_default().to_owned());
+        let message = violation.to_string();
+        seen.insert(message.split(' ').next().unwrap_or_default().to_owned());
     }
     let frame = run.frame();
-    if leader(&frame).is_none() {
-        seen.insert("nobody leads".to_owned());
+    if current_leader(&frame).is_none() {
+        seen.insert("no leader".to_owned());
     }
     let (mut done, mut failed, mut open) = (0, 0, 0);
     for operation in &frame.operations {
@@ -64,18 +67,18 @@ fn visible_effects(run: &mut BugRun) -> BTreeSet<String> {
         .unwrap_or_default();
     for store in &frame.stores {
         let is_member = frame.region.peer_on(store.id).is_some();
-        let lives = matches!(store.life, Life::Up | Life::Late);
-        if matches!(store.life, Life::Stopped(_)) {
+        let is_running = matches!(store.life, ProcessStatus::Up | ProcessStatus::Late);
+        if matches!(store.life, ProcessStatus::Stopped(_)) {
             seen.insert("a store stopped".to_owned());
-        } else if lives && store.peer.is_some() != is_member {
-            seen.insert("a peer too many or too few".to_owned());
-        } else if lives && is_member && store.applied < commit {
-            seen.insert("a store stays behind".to_owned());
+        } else if is_running && store.peer.is_some() != is_member {
+            seen.insert("extra or missing peer".to_owned());
+        } else if is_running && is_member && store.applied < commit {
+            seen.insert("lagging store".to_owned());
         }
     }
     let first = frame.stores.iter().map(|store| store.truncated.index).max();
     if first.unwrap_or_default().get() * 2 < commit.get() {
-        seen.insert("a long log".to_owned());
+        seen.insert("uncompacted log".to_owned());
     }
     for store in frame.stores.iter().filter(|store| store.peer.is_none()) {
         let disk = run
@@ -85,16 +88,16 @@ fn visible_effects(run: &mut BugRun) -> BTreeSet<String> {
         let rows = disk.into_iter().flat_map(|image| image.rows);
         let is_left = |row: &Row| matches!(row.key, RowKey::ApplyState { .. });
         if rows.filter(is_left).count() > 0 {
-            seen.insert("a row of a removed peer".to_owned());
+            seen.insert("leftover row of a removed peer".to_owned());
         }
     }
     seen
 }
 
-fn seen(demo: &Demo, has_bug: bool, seed: u64) -> BTreeSet<String> {
+fn observed_effects(demo: &Demo, has_bug: bool, seed: u64) -> BTreeSet<String> {
     let mut run = BugRun::new(demo, has_bug, seed, RULE_REGISTRIES, SETTLE_MS);
     for step in &demo.steps {
-        run.carry_out(*step);
+        run.run_step(*step);
     }
     run.sim.run_ms(SETTLE_MS);
     visible_effects(&mut run)
@@ -102,25 +105,32 @@ fn seen(demo: &Demo, has_bug: bool, seed: u64) -> BTreeSet<String> {
 
 #[test]
 fn every_demo_shows_its_bug() {
-    show_all(1..=SEEDS.0);
+    assert_demos_show_bugs(1..=SEED_COUNTS.0);
 }
 
 #[test]
-#[ignore = "further seeds"]
+#[ignore = "slow: runs additional seeds"]
 fn every_demo_shows_its_bug_with_further_seeds() {
-    show_all(SEEDS.0 + 1..=SEEDS.1);
+    assert_demos_show_bugs(SEED_COUNTS.0 + 1..=SEED_COUNTS.1);
 }
 
-fn show_all(seeds: RangeInclusive<u64>) {
+fn assert_demos_show_bugs(seeds: RangeInclusive<u64>) {
     let library = Library::read().unwrap_or_else(|error| panic!("{error}"));
     let only = std::env::var("DEMO").ok();
-    let wanted = |bug: &&str| only.as_ref().is_none_or(|only| only == bug);
-    let bugs: Vec<&str> = library.demos().filter(wanted).collect();
+    let is_selected = |bug: &&str| only.as_ref().is_none_or(|only| only == bug);
+    let bugs: Vec<&str> = library.demos().filter(is_selected).collect();
     let results = on_two_threads(bugs, |bug| {
-        let demo = library.demo(bug).expect("it was named");
-        assert!(mutants::name(&demo.bug).is_some(), "no bug {}", demo.bug);
+        let demo = library.demo(bug).expect("listed demo should exist");
+        assert!(
+            mutants::name(&demo.bug).is_some(),
+            "unknown bug {}",
+            demo.bug
+        );
         let shown = seeds.clone().map(|seed| {
-            let (with, without) = (seen(demo, true, seed), seen(demo, false, seed));
+            let (with, without) = (
+                observed_effects(demo, true, seed),
+                observed_effects(demo, false, seed),
+            );
             let effect: Vec<String> = with.difference(&without).cloned().collect();
             effect.join(", ")
         });
@@ -141,10 +151,10 @@ fn demo_recording_includes_violation() {
     let library = Library::read().unwrap_or_else(|error| panic!("{error}"));
     let bugs: Vec<&str> = library.demos().collect();
     let fired = on_two_threads(bugs, |bug| {
-        let demo = library.demo(bug).expect("it was named");
-        let (recording, violation) =
-            show(demo, true, RULE_REGISTRIES).unwrap_or_else(|error| panic!("{error}"));
-        let end = recording.segments.last().expect("a run").end;
+        let demo = library.demo(bug).expect("listed demo should exist");
+        let (recording, violation) = run_until_visible(demo, true, RULE_REGISTRIES)
+            .unwrap_or_else(|error| panic!("{error}"));
+        let end = recording.segments.last().expect("empty recording").end;
         if let Some(violation) = &violation {
             assert!(end.seq >= violation.moment.event.seq, "{bug}");
             assert!(end.now >= violation.moment.at, "{bug}");
@@ -152,35 +162,39 @@ fn demo_recording_includes_violation() {
         violation.is_some()
     });
     let count = fired.iter().filter(|fired| **fired).count();
-    assert!(count * 3 > fired.len(), "{count} of {}", fired.len());
+    assert!(
+        count * 3 > fired.len(),
+        "only {count} of {} demos violate an invariant",
+        fired.len()
+    );
 }
 
 /// Returns the last frame of the demo's recording and its violation, if any.
-fn last_shown(demo: &Demo, has_bug: bool) -> (Frame, Option<Violation>) {
-    let shown = show(demo, has_bug, RULE_REGISTRIES);
+fn last_frame(demo: &Demo, has_bug: bool) -> (Frame, Option<Violation>) {
+    let shown = run_until_visible(demo, has_bug, RULE_REGISTRIES);
     let (recording, violation) = shown.unwrap_or_else(|error| panic!("{error}"));
     let mut playback = Playback::<Server>::new(recording, RULE_REGISTRIES);
     let end = playback.span().1;
-    let there = playback.go(Goal::Time(end));
-    there.unwrap_or_else(|error| panic!("{error}"));
-    (playback.frame(None).expect("a moment"), violation)
+    let result = playback.seek(Goal::Time(end));
+    result.unwrap_or_else(|error| panic!("{error}"));
+    (playback.frame(None).expect("invalid position"), violation)
 }
 
 /// Returns the effects that the page describes but that are not visible in the last frame.
-fn unseen(demo: &Demo) -> Vec<String> {
-    let (frame, violation) = last_shown(demo, true);
+fn missing_effects(demo: &Demo) -> Vec<String> {
+    let (frame, violation) = last_frame(demo, true);
     if let Some(violation) = violation {
         // The page highlights this store and this log entry.
-        let is_there = frame.stores.iter().any(|store| store.id == violation.store);
+        let has_store = frame.stores.iter().any(|store| store.id == violation.store);
         let mut logs = frame.stores.iter().map(|store| store.last.index);
         let is_marked = logs.any(|last| last >= violation.index);
-        return match is_there && is_marked {
+        return match has_store && is_marked {
             true => Vec::new(),
             false => vec![violation.to_string()],
         };
     }
     let sees = demo.sees.iter().cloned().map(Condition::try_from);
-    let sees: Vec<Condition> = sees.collect::<Result<_, _>>().expect("conditions");
+    let sees: Vec<Condition> = sees.collect::<Result<_, _>>().expect("invalid condition");
     let missing = sees.iter().filter(|condition| !condition.holds(&frame));
     let mut missing: Vec<String> = missing.map(|condition| condition.text.clone()).collect();
     if frame
@@ -188,32 +202,36 @@ fn unseen(demo: &Demo) -> Vec<String> {
         .iter()
         .all(|store| store.id.get() != demo.store)
     {
-        missing.push("a store to look at".to_owned());
+        missing.push("the store to inspect does not exist".to_owned());
     }
-    let (correct, _) = last_shown(demo, false);
+    let (correct, _) = last_frame(demo, false);
     if sees.iter().all(|condition| condition.holds(&correct)) {
-        missing.push("a difference to the correct rules".to_owned());
+        missing.push("the effect also appears without the bug".to_owned());
     }
     missing
 }
 
 /// Bugs whose effects are visible only in the inspector: a region epoch and a disk row.
-const IN_THE_INSPECTOR: [&str; 2] = ["changes_replayed", "apply_state_outlives_its_peer"];
+const INSPECTOR_ONLY_BUGS: [&str; 2] = ["changes_replayed", "apply_state_outlives_its_peer"];
 
 #[test]
 fn last_demo_frame_shows_described_effect() {
     let library = Library::read().unwrap_or_else(|error| panic!("{error}"));
     let is_shown = |bug: &&str| {
         let is_fatal = library.demo(bug).is_some_and(|demo| demo.is_fatal);
-        !is_fatal && !IN_THE_INSPECTOR.contains(bug)
+        !is_fatal && !INSPECTOR_ONLY_BUGS.contains(bug)
     };
     let bugs: Vec<&str> = library.demos().filter(is_shown).collect();
     let lines = on_two_threads(bugs, |bug| {
-        let missing = unseen(library.demo(bug).expect("it was named"));
+        let missing = missing_effects(library.demo(bug).expect("listed demo should exist"));
         (!missing.is_empty()).then(|| format!("{bug}: {missing:?}"))
     });
     let lines: Vec<String> = lines.into_iter().flatten().collect();
-    assert!(lines.is_empty(), "not to be seen:\n{}", lines.join("\n"));
+    assert!(
+        lines.is_empty(),
+        "effects are not visible:\n{}",
+        lines.join("\n")
+    );
 }
 
 /// Samples a frame of the run every 100 virtual milliseconds.
@@ -224,8 +242,8 @@ fn sample_frames(demo: &Demo, has_bug: bool) -> Vec<Frame> {
     let (begin, end) = playback.span();
     let times = (begin.get()..=end.get()).step_by(100_000);
     let frame = |now| {
-        let there = playback.go(Goal::Time(VirtualTime::new(now)));
-        there.unwrap_or_else(|error| panic!("{error}"));
+        let result = playback.seek(Goal::Time(VirtualTime::new(now)));
+        result.unwrap_or_else(|error| panic!("{error}"));
         playback.frame(None)
     };
     times.filter_map(frame).collect()
@@ -236,11 +254,11 @@ fn buggy_run_diverges_only_after_injection() {
     let library = Library::read().unwrap_or_else(|error| panic!("{error}"));
     let bugs: Vec<&str> = library.demos().collect();
     let found = on_two_threads(bugs, |bug| {
-        let demo = library.demo(bug).expect("it was named");
+        let demo = library.demo(bug).expect("listed demo should exist");
         let with_bug = std::panic::catch_unwind(|| sample_frames(demo, true));
         assert_eq!(with_bug.is_err(), demo.is_fatal, "{bug}");
         let difference = first_difference(&with_bug.ok()?, &sample_frames(demo, false));
-        Some((bug, difference.map(|one| one.at.get())))
+        Some((bug, difference.map(|item| item.at.get())))
     });
     let found: Vec<_> = found.into_iter().flatten().collect();
     // The bug is injected after two seconds.
@@ -256,21 +274,26 @@ fn other_schedule_violates_same_invariant() {
     let library = Library::read().unwrap_or_else(|error| panic!("{error}"));
     let bugs: Vec<&str> = library.demos().collect();
     let results = on_two_threads(bugs, |bug| {
-        let demo = library.demo(bug).expect("it was named");
-        let run = |demo| show(demo, true, RULE_REGISTRIES).expect("it is recorded");
+        let demo = library.demo(bug).expect("listed demo should exist");
+        let run = |demo| {
+            run_until_visible(demo, true, RULE_REGISTRIES).expect("failed to record the demo")
+        };
         let (first, Some(violation)) = run(demo) else {
             return (bug, None);
         };
         let invariant = violation.invariant;
-        let Some(other) = other_schedule(demo, invariant, RULE_REGISTRIES) else {
+        let Some(other) = find_other_schedule(demo, invariant, RULE_REGISTRIES) else {
             return (bug, Some(false));
         };
         let (second, found) = run(&other);
-        assert_eq!(found.map(|one| one.invariant), Some(invariant), "{bug}");
+        assert_eq!(found.map(|item| item.invariant), Some(invariant), "{bug}");
         assert_ne!(first.segments[0].end, second.segments[0].end, "{bug}");
         // The search is deterministic.
-        let next = other_schedule(&other, invariant, RULE_REGISTRIES);
-        assert_eq!(next, other_schedule(&other, invariant, RULE_REGISTRIES));
+        let next = find_other_schedule(&other, invariant, RULE_REGISTRIES);
+        assert_eq!(
+            next,
+            find_other_schedule(&other, invariant, RULE_REGISTRIES)
+        );
         println!(
             "{bug}: seed {}, {:?} of {:?}",
             other.seed, other.steps, demo.steps
@@ -280,5 +303,8 @@ fn other_schedule_violates_same_invariant() {
     let all = results.iter().filter(|(_, found)| found.is_some()).count();
     let without = results.iter().filter(|(_, found)| *found == Some(false));
     let without: Vec<&str> = without.map(|(bug, _)| *bug).collect();
-    assert!(without.len() * 5 < all, "none for {without:?}, of {all}");
+    assert!(
+        without.len() * 5 < all,
+        "no other schedule for {without:?} ({all} demos in total)"
+    );
 }

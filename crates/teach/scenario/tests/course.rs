@@ -18,7 +18,7 @@ use protocol::course::CourseTest;
 use raftstore::audit;
 use scenario::{
     Run,
-    course::{Shown, read, show_with},
+    course::{TestRun, read, run_test_with},
 };
 use types::{
     action::Action, id::StoreId, raft::Role, settings::Settings, verdict::HistoryVerdict,
@@ -26,19 +26,19 @@ use types::{
 };
 
 /// Timeout for replicas to converge after all faults are cleared, in virtual milliseconds.
-const TIMEOUT_MS: u64 = 20_000;
+const CONVERGENCE_TIMEOUT_MS: u64 = 20_000;
 
 use support::on_two_threads;
 
 macro_rules! tests {
     ($($course:ident: $($name:ident)*;)*) => {
-        const NAMES: &[&str] = &[$($(stringify!($name)),*),*];
+        const TEST_NAMES: &[&str] = &[$($(stringify!($name)),*),*];
 
         $(mod $course {
             $(
                 #[test]
                 fn $name() {
-                    super::passes_and_fails_with_its_bug(stringify!($name));
+                    super::assert_fails_only_with_bug(stringify!($name));
                 }
             )*
         })*
@@ -78,69 +78,82 @@ tests! {
         snapshot_unreliable_recover_concurrent_partition_linearizable_3b;
 }
 
-fn root() -> &'static Path {
+fn repo_root() -> &'static Path {
     Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../.."))
 }
 
-fn file(name: &str) -> String {
-    std::fs::read_to_string(root().join(name)).unwrap_or_else(|error| panic!("{name}: {error}"))
+fn read_repo_file(name: &str) -> String {
+    std::fs::read_to_string(repo_root().join(name))
+        .unwrap_or_else(|error| panic!("{name}: {error}"))
 }
 
-fn every_test() -> Vec<CourseTest> {
+fn load_tests() -> Vec<CourseTest> {
     let files = ["tinykv.toml", "mit6824.toml"].map(|name| {
-        let tests = read(name, &file(&format!("www/scenarios/course/{name}")));
+        let tests = read(
+            name,
+            &read_repo_file(&format!("www/scenarios/course/{name}")),
+        );
         tests.unwrap_or_else(|error| panic!("{error}"))
     });
     files.concat()
 }
 
 /// Normalizes a test name: both `TestPersist12C` and `persist1_2c` become `persist12c`.
-fn plain(name: &str) -> String {
+fn normalize_name(name: &str) -> String {
     let name = name.strip_prefix("Test").unwrap_or(name);
     name.replace('_', "").to_lowercase()
 }
 
-fn passes_and_fails_with_its_bug(name: &str) {
-    let test = every_test()
+fn assert_fails_only_with_bug(name: &str) {
+    let test = load_tests()
         .into_iter()
-        .find(|test| plain(&test.name) == plain(name));
-    let test = test.unwrap_or_else(|| panic!("no file has {name}"));
-    let bug = test.bug.as_ref().expect("a bug with which it fails");
-    let seeds = std::env::var("COURSE_SEEDS").map_or(1, |text| text.parse().expect("a number"));
+        .find(|test| normalize_name(&test.name) == normalize_name(name));
+    let test = test.unwrap_or_else(|| panic!("unknown course test {name}"));
+    let bug = test.bug.as_ref().expect("the test should specify a bug");
+    let seeds = std::env::var("COURSE_SEEDS").map_or(1, |text| {
+        text.parse().expect("COURSE_SEEDS must be a number")
+    });
     for seed in (0..seeds).map(|nth| bug.seed + nth) {
-        let shown = show_with(&test, None, seed, RULE_REGISTRIES).unwrap_or_else(|e| panic!("{e}"));
+        let result =
+            run_test_with(&test, None, seed, RULE_REGISTRIES).unwrap_or_else(|e| panic!("{e}"));
         if seed == bug.seed {
-            replay(&shown.recording).unwrap_or_else(|error| panic!("its replay: {error}"));
+            replay(&result.recording).unwrap_or_else(|error| panic!("replay failed: {error}"));
         }
-        check(shown).unwrap_or_else(|why| panic!("seed {seed}: {why}"));
+        check_run(result).unwrap_or_else(|reason| panic!("seed {seed}: {reason}"));
     }
-    let shown = show_with(&test, Some(&bug.name), bug.seed, RULE_REGISTRIES);
-    let run = shown.unwrap_or_else(|error| panic!("{error}")).run;
+    let result = run_test_with(&test, Some(&bug.name), bug.seed, RULE_REGISTRIES);
+    let run = result.unwrap_or_else(|error| panic!("{error}")).run;
     let failure = run
         .failure
-        .unwrap_or_else(|| panic!("it passes with {}", bug.name));
-    assert_eq!(run.begins.len(), bug.step, "with {}: {failure}", bug.name);
+        .unwrap_or_else(|| panic!("the test passed despite bug {}", bug.name));
+    assert_eq!(
+        run.step_starts.len(),
+        bug.step,
+        "with {}: {failure}",
+        bug.name
+    );
     assert!(
         !failure.contains("stopped: panic"),
-        "in a browser, a panic ends the run: {failure}"
+        "a panic would abort the run in a browser: {failure}"
     );
 }
 
 #[test]
-#[ignore = "further seeds"]
+#[ignore = "slow: runs additional seeds"]
 fn every_test_passes_with_another_seed() {
-    on_two_threads(every_test(), |test| {
+    on_two_threads(load_tests(), |test| {
         let seed = test.bug.as_ref().map_or(1, |bug| bug.seed) + 1;
-        let shown = show_with(&test, None, seed, RULE_REGISTRIES).unwrap_or_else(|e| panic!("{e}"));
-        check(shown).unwrap_or_else(|why| panic!("{}, seed {seed}: {why}", test.name));
+        let result =
+            run_test_with(&test, None, seed, RULE_REGISTRIES).unwrap_or_else(|e| panic!("{e}"));
+        check_run(result).unwrap_or_else(|reason| panic!("{}, seed {seed}: {reason}", test.name));
     });
 }
 
 /// Checks that the steps passed, the replicas converge once all faults are cleared, the disks pass
 /// the audit, no invariant was violated, and the client history is linearizable.
-fn check(shown: Shown) -> Result<(), String> {
-    let mut cluster = shown.cluster;
-    shown.run.failure.map_or(Ok(()), Err)?;
+fn check_run(result: TestRun) -> Result<(), String> {
+    let mut cluster = result.cluster;
+    result.run.failure.map_or(Ok(()), Err)?;
     let sim = cluster.sim_mut();
     let settings = *sim.conductor().settings();
     sim.heal(&Settings {
@@ -157,10 +170,10 @@ fn check(shown: Shown) -> Result<(), String> {
     let end = sim
         .conductor()
         .now()
-        .plus(TIMEOUT_MS * types::time::US_PER_MS);
-    while !is_agreed(&mut cluster, &stores) {
+        .plus(CONVERGENCE_TIMEOUT_MS * types::time::US_PER_MS);
+    while !replicas_converged(&mut cluster, &stores) {
         if cluster.sim_mut().conductor().now() >= end {
-            return Err("the replicas stay different".to_owned());
+            return Err("the replicas did not converge".to_owned());
         }
         cluster.sim_mut().run_ms(100);
     }
@@ -169,20 +182,20 @@ fn check(shown: Shown) -> Result<(), String> {
         .iter()
         .filter_map(|id| Some((*id, sim.disk(*id)?.image())));
     if let Some(finding) = audit::check(&disks.collect::<Vec<_>>()).findings.first() {
-        return Err(format!("the disks: {finding}"));
+        return Err(format!("disk audit failed: {finding}"));
     }
     if let Some(violation) = sim.conductor().violation() {
         return Err(violation.to_string());
     }
     match cluster.frame().checks.history.verdict {
-        HistoryVerdict::Broken(unplaced) => Err(format!("nothing explains {unplaced:?}")),
+        HistoryVerdict::Broken(unplaced) => Err(format!("not linearizable: {unplaced:?}")),
         // The check is inconclusive for a key with too many concurrent operations.
         _ => Ok(()),
     }
 }
 
 /// Returns whether every member of every region has the same data as its leader.
-fn is_agreed(cluster: &mut Run, stores: &[StoreId]) -> bool {
+fn replicas_converged(cluster: &mut Run, stores: &[StoreId]) -> bool {
     let sim = cluster.sim_mut();
     let nodes = stores
         .iter()
@@ -190,13 +203,13 @@ fn is_agreed(cluster: &mut Run, stores: &[StoreId]) -> bool {
     let peers: Vec<PeerView> = nodes.flat_map(|store| store.view().peers).collect();
     let regions: BTreeSet<_> = peers.iter().map(|peer| peer.region.id).collect();
     regions.into_iter().all(|region| {
-        let of_region = || peers.iter().filter(|peer| peer.region.id == region);
-        let leaders = of_region().filter(|peer| peer.role == Role::Leader);
+        let region_peers = || peers.iter().filter(|peer| peer.region.id == region);
+        let leaders = region_peers().filter(|peer| peer.role == Role::Leader);
         let Some(leader) = leaders.max_by_key(|peer| peer.hard_state.term) else {
             return false;
         };
         leader.region.peers.iter().all(|member| {
-            let mut peers = of_region();
+            let mut peers = region_peers();
             let peer = peers.find(|peer| peer.peer == member.id);
             peer.is_some_and(|peer| peer.applied == leader.applied && peer.data == leader.data)
         })
@@ -205,13 +218,16 @@ fn is_agreed(cluster: &mut Run, stores: &[StoreId]) -> bool {
 
 #[test]
 fn every_course_test_is_run_and_documented() {
-    let tests = every_test();
-    let found: BTreeSet<String> = tests.iter().map(|test| plain(&test.name)).collect();
-    let carried_out: BTreeSet<String> = NAMES.iter().map(|name| plain(name)).collect();
-    assert_eq!(found, carried_out);
-    assert_eq!(found.len(), tests.len(), "a test is there twice");
-    let page = file("docs/reference/course-tests.md");
-    let written: Vec<&str> = page
+    let tests = load_tests();
+    let found: BTreeSet<String> = tests
+        .iter()
+        .map(|test| normalize_name(&test.name))
+        .collect();
+    let declared: BTreeSet<String> = TEST_NAMES.iter().map(|name| normalize_name(name)).collect();
+    assert_eq!(found, declared);
+    assert_eq!(found.len(), tests.len(), "duplicate test name");
+    let page = read_repo_file("docs/reference/course-tests.md");
+    let documented: Vec<&str> = page
         .lines()
         .filter(|line| line.starts_with("| Test"))
         .collect();
@@ -219,19 +235,19 @@ fn every_course_test_is_run_and_documented() {
         let bug = test.bug.as_ref().map_or("", |bug| bug.name.as_str());
         format!("| {} | {} | `{bug}` |", test.title(), test.checks.en)
     });
-    assert_eq!(written, rows.collect::<Vec<_>>());
+    assert_eq!(documented, rows.collect::<Vec<_>>());
 }
 
 #[test]
 fn course_tests_have_aliases_from_other_years() {
-    let tests = every_test();
+    let tests = load_tests();
     let names = |name: &str| {
         let test = tests.iter().find(|test| test.name == name);
         test.map_or_else(String::new, |test| {
             format!("{}: {}", test.title(), test.other_names.join(" "))
         })
     };
-    for (name, wanted) in [
+    for (name, expected) in [
         (
             "TestFigure8Unreliable2C",
             "TestFigure8Unreliable2C / 3C: TestFigure8Unreliable3C",
@@ -242,14 +258,14 @@ fn course_tests_have_aliases_from_other_years() {
         ),
         ("TestOneSplit3B", "TestOneSplit3B: "),
     ] {
-        assert_eq!(names(name), wanted);
+        assert_eq!(names(name), expected);
     }
 }
 
 #[test]
 fn symptom_catalog_lists_every_course_test() {
     let library = symptoms::Library::read().unwrap_or_else(|error| panic!("{error}"));
-    for test in every_test() {
+    for test in load_tests() {
         let answer = library.answer(&symptoms::Question {
             text: test.name.clone(),
             ..Default::default()
@@ -272,7 +288,7 @@ checks = { en = "", zh = "" }
 steps = []
 faults = []
 "#;
-    for (test, wanted) in [
+    for (test, expected) in [
         (
             "name = \"TestA\"\nclients = 1\nfaults = [\"rain\"]",
             "TestA: unknown fault \"rain\"",
@@ -284,9 +300,9 @@ faults = []
         ("name = \"TestA\"\nclient = 1", "line 10"),
     ] {
         let error = read("x.toml", &format!("{rounds}[[tests]]\n{test}"));
-        let error = error.expect_err("it has a mistake").to_string();
+        let error = error.expect_err("the file should be rejected").to_string();
         assert!(
-            error.starts_with("x.toml") && error.contains(wanted),
+            error.starts_with("x.toml") && error.contains(expected),
             "{error}"
         );
     }

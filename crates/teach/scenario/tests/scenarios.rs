@@ -17,7 +17,7 @@ use cluster::{
     replay::{Goal, Playback},
 };
 use protocol::scene::Scene;
-use scenario::{Changes, Place, Run, SCENES, Scenario, Script, Todo, check, run};
+use scenario::{Changes, Run, SCENES, Scenario, Script, ScriptStep, Section, check, run};
 use types::{
     frame::{Frame, StoreFrame},
     raft::LogIndex,
@@ -28,28 +28,31 @@ fn scenario_dir() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../www/scenarios")
 }
 
-/// Returns the ID and contents of each scenario file in `folder`, sorted by name.
-fn files(folder: &Path) -> Vec<(String, String)> {
-    let entries = fs::read_dir(folder).unwrap_or_else(|error| panic!("{folder:?}: {error}"));
+/// Returns the ID and contents of each scenario file in `dir`, sorted by name.
+fn read_scenario_files(dir: &Path) -> Vec<(String, String)> {
+    let entries = fs::read_dir(dir).unwrap_or_else(|error| panic!("{dir:?}: {error}"));
     let paths: BTreeSet<PathBuf> = entries
-        .map(|entry| entry.expect("an entry").path())
+        .map(|entry| entry.expect("failed to read a directory entry").path())
         .collect();
     let is_scenario = |path: &PathBuf| {
         let is_index = path.file_stem().is_some_and(|name| name == "index");
         path.extension().is_some_and(|end| end == "toml") && !is_index
     };
     let read = |path: PathBuf| {
-        let text = fs::read_to_string(&path).expect("a readable file");
-        let id = path.file_stem().expect("a name").to_string_lossy();
+        let text = fs::read_to_string(&path).expect("failed to read the scenario");
+        let id = path
+            .file_stem()
+            .expect("missing file name")
+            .to_string_lossy();
         (id.into_owned(), text)
     };
     paths.into_iter().filter(is_scenario).map(read).collect()
 }
 
-fn every_scenario() -> Vec<(String, Scenario)> {
-    let folders = [".", "lessons", "../../tests/scenarios"];
-    let files = folders
-        .map(|name| files(&scenario_dir().join(name)))
+fn load_scenarios() -> Vec<(String, Scenario)> {
+    let dirs = [".", "lessons", "../../tests/scenarios"];
+    let files = dirs
+        .map(|name| read_scenario_files(&scenario_dir().join(name)))
         .concat();
     let read = |(id, text): (String, String)| {
         let scenario = Scenario::read(&id, &text).unwrap_or_else(|error| panic!("{error}"));
@@ -59,8 +62,8 @@ fn every_scenario() -> Vec<(String, Scenario)> {
 }
 
 /// Returns the terms and indexes that are visible in `frame`.
-fn numbers(frame: &Frame) -> BTreeSet<u64> {
-    let of_store = |store: &StoreFrame| {
+fn visible_numbers(frame: &Frame) -> BTreeSet<u64> {
+    let store_numbers = |store: &StoreFrame| {
         let entries = store.entries.iter();
         let entries = entries.flat_map(|entry| [entry.index.get(), entry.term.get()]);
         let indexes = [store.commit, store.applied, store.flushed, store.last.index];
@@ -68,27 +71,30 @@ fn numbers(frame: &Frame) -> BTreeSet<u64> {
         let all = indexes.chain([store.term.get(), store.truncated.index.get()]);
         all.chain(entries).collect::<Vec<u64>>()
     };
-    frame.stores.iter().flat_map(of_store).collect()
+    frame.stores.iter().flat_map(store_numbers).collect()
 }
 
 /// Returns the terms and indexes that a step's text mentions but that are visible at neither the
 /// start nor the end of the step.
-fn unseen_numbers(scenario: &Scenario, pictures: &[(Place, BTreeSet<u64>)]) -> Vec<String> {
+fn find_invisible_numbers(
+    scenario: &Scenario,
+    snapshots: &[(Section, BTreeSet<u64>)],
+) -> Vec<String> {
     let mut unseen = Vec::new();
-    for pair in pictures.windows(2) {
-        let [(_, before), (Place::Step(nth), after)] = pair else {
+    for pair in snapshots.windows(2) {
+        let [(_, before), (Section::Step(nth), after)] = pair else {
             continue;
         };
         let text = &scenario.steps[nth - 1].text.en;
         let words: Vec<&str> = text
-            .split(|sign: char| !sign.is_alphanumeric())
+            .split(|ch: char| !ch.is_alphanumeric())
             .filter(|word| !word.is_empty())
             .collect();
         for named in words.windows(2) {
             let is_named = ["term", "entry", "entries", "at"].contains(&named[0]);
             let number = named[1].parse().ok().filter(|_| is_named);
             if number.is_some_and(|number| !before.contains(&number) && !after.contains(&number)) {
-                unseen.push(format!("step {nth}: nobody sees {}", named.join(" ")));
+                unseen.push(format!("step {nth}: {} is not visible", named.join(" ")));
             }
         }
     }
@@ -97,35 +103,37 @@ fn unseen_numbers(scenario: &Scenario, pictures: &[(Place, BTreeSet<u64>)]) -> V
 
 #[test]
 fn every_scenario_passes_check() {
-    let todo = Mutex::new(VecDeque::from(every_scenario()));
+    let queue = Mutex::new(VecDeque::from(load_scenarios()));
     let (failed, rows) = (Mutex::new(Vec::new()), Mutex::new(BTreeSet::new()));
     std::thread::scope(|scope| {
         for _ in 0..2 {
             scope.spawn(|| {
-                while let Some((id, scenario)) = { todo.lock().expect("no panic").pop_front() } {
-                    let mut pictures = Vec::new();
-                    let faults = check(&scenario, RULE_REGISTRIES, |place, frame| {
-                        pictures.push((place, numbers(&frame)));
+                while let Some((id, scenario)) =
+                    { queue.lock().expect("mutex poisoned").pop_front() }
+                {
+                    let mut snapshots = Vec::new();
+                    let errors = check(&scenario, RULE_REGISTRIES, |place, frame| {
+                        snapshots.push((place, visible_numbers(&frame)));
                     });
-                    let faults = faults.err().into_iter().flatten();
-                    let faults = faults.map(|fault| fault.to_string());
-                    let faults = faults.chain(unseen_numbers(&scenario, &pictures));
-                    let lines: Vec<String> = faults.map(|fault| format!("{id}: {fault}")).collect();
+                    let errors = errors.err().into_iter().flatten();
+                    let errors = errors.map(|err| err.to_string());
+                    let errors = errors.chain(find_invisible_numbers(&scenario, &snapshots));
+                    let lines: Vec<String> = errors.map(|err| format!("{id}: {err}")).collect();
                     let result = if lines.is_empty() { "passes" } else { "fails" };
                     let minutes = scenario.lesson.as_ref().map(|lesson| lesson.minutes);
                     let length =
                         minutes.map_or("scene".to_owned(), |length| format!("{length} min"));
                     let row = format!("{id:24}{result:8}{length}");
-                    rows.lock().expect("no panic").insert(row);
-                    failed.lock().expect("no panic").extend(lines);
+                    rows.lock().expect("mutex poisoned").insert(row);
+                    failed.lock().expect("mutex poisoned").extend(lines);
                 }
             });
         }
     });
-    for row in rows.into_inner().expect("no panic") {
+    for row in rows.into_inner().expect("mutex poisoned") {
         println!("{row}");
     }
-    let failed = failed.into_inner().expect("no panic");
+    let failed = failed.into_inner().expect("mutex poisoned");
     assert!(failed.is_empty(), "{}", failed.join("\n"));
 }
 
@@ -138,15 +146,18 @@ fn every_scene_can_be_replayed() {
         let mut playback = Playback::<Server>::new(recording, RULE_REGISTRIES);
         let (_, end) = playback.span();
         playback
-            .go(Goal::Time(end))
+            .seek(Goal::Time(end))
             .unwrap_or_else(|error| panic!("{id}: {error}"));
         assert!(playback.matches_recording(), "{id}");
         playback
-            .go(moment)
+            .seek(moment)
             .unwrap_or_else(|error| panic!("{id}: {error}"));
-        let shown = playback.hashes().expect("a moment is shown").now;
+        let shown = playback.hashes().expect("invalid position").now;
         let rest_ms = end.since(shown) / 1_000;
-        assert!(rest_ms > 300, "{id} has nothing to watch: {rest_ms} ms");
+        assert!(
+            rest_ms > 300,
+            "{id} ends too soon after its key moment: {rest_ms} ms"
+        );
         assert!(end < VirtualTime::new(60_000_000), "{id} takes {end:?}");
     }
 }
@@ -167,19 +178,22 @@ after = ["put k = 2", "run 1 s"]"#,
     ];
     let mut different = Vec::new();
     for (id, text) in SCENES.into_iter().chain(own) {
-        let scenario = Scenario::read(id, text).expect("a scene");
-        let settings = scenario.settings(&Changes::new()).expect("settings");
+        let scenario = Scenario::read(id, text).expect("invalid scene");
+        let settings = scenario
+            .settings(&Changes::new())
+            .expect("invalid settings");
         let mut before = Run::new(settings, RULE_REGISTRIES);
         for line in &scenario.before {
-            before.carry_out(line).expect("it works");
+            before.execute(line).expect("the script failed");
         }
-        let (recording, moment) = run(&scenario, RULE_REGISTRIES, |_| ()).expect("it works");
+        let (recording, moment) =
+            run(&scenario, RULE_REGISTRIES, |_| ()).expect("the script failed");
         let mut playback = Playback::<Server>::new(recording, RULE_REGISTRIES);
-        playback.go(moment).expect("it is there");
-        let shown = playback.frame(None).expect("a moment is shown");
-        let wanted = before.frame();
+        playback.seek(moment).expect("failed to seek");
+        let shown = playback.frame(None).expect("invalid position");
+        let expected = before.frame();
         let seen = |frame: &Frame| (frame.now, frame.stores.clone(), frame.operations.clone());
-        if seen(&shown) != seen(&wanted) {
+        if seen(&shown) != seen(&expected) {
             different.push(id);
         }
     }
@@ -192,7 +206,7 @@ fn scene_ids_match_protocol() {
 }
 
 /// Checks a one-step lesson with extra `before` lines and returns its errors, one per line.
-fn faults(before: &str, step: &str) -> String {
+fn check_errors(before: &str, step: &str) -> String {
     let text = format!(
         r#"
 before = ["campaign S1", "leads(S1)"{before}]
@@ -208,16 +222,16 @@ text = {{ en = "", zh = "" }}
 {step}"#
     );
     let scenario = Scenario::read("a test", &text).unwrap_or_else(|error| panic!("{error}"));
-    let faults = check(&scenario, RULE_REGISTRIES, |_, _| ());
-    let faults = faults.err().into_iter().flatten();
-    let lines = faults.map(|fault| fault.to_string());
+    let errors = check(&scenario, RULE_REGISTRIES, |_, _| ());
+    let errors = errors.err().into_iter().flatten();
+    let lines = errors.map(|err| err.to_string());
     lines.collect::<Vec<_>>().join("\n")
 }
 
 #[test]
 fn check_errors_include_location() {
     let put = r#"todo = ["put k = v"]"#;
-    for (before, step, wanted) in [
+    for (before, step, expected) in [
         ("", r#"todo = ["put k = v"]"#, None),
         (
             r#", "heal""#,
@@ -252,8 +266,8 @@ fn check_errors_include_location() {
     ] {
         let step = format!("{step}\nuntil = [\"op(v) = done\"]");
         assert_eq!(
-            faults(before, &step),
-            wanted.unwrap_or_default(),
+            check_errors(before, &step),
+            expected.unwrap_or_default(),
             "{before} {step}"
         );
     }
@@ -261,7 +275,7 @@ fn check_errors_include_location() {
 
 #[test]
 fn parse_errors_include_file_line_and_field() {
-    for (text, wanted) in [
+    for (text, expected) in [
         (
             "\nbefore = [\"crush S1\"]",
             &["a test", "line 2", "crush"][..],
@@ -293,9 +307,9 @@ fn parse_errors_include_file_line_and_field() {
         ),
     ] {
         let error = Scenario::read("a test", text)
-            .expect_err("it is none")
+            .expect_err("the file should be rejected")
             .to_string();
-        for part in wanted {
+        for part in expected {
             assert!(error.contains(part), "{part} is missing: {error}");
         }
     }
@@ -358,7 +372,10 @@ alone = { en = "a", zh = "b" }
             .expect_err(&text)
             .to_string();
         let place = format!("line {line}:");
-        assert!(error.contains(&place), "not {place} but {error}\n{text}");
+        assert!(
+            error.contains(&place),
+            "expected {place}, got {error}\n{text}"
+        );
     }
 }
 
@@ -368,9 +385,9 @@ fn runtime_errors_include_line_number() {
         let text = format!(
             "settings.election_ticks = 1000 # {line}\nbefore = [\n  \"run 1 s\",\n  {line:?},\n]"
         );
-        let scenario = Scenario::read("a test", &text).expect("it can be read");
+        let scenario = Scenario::read("a test", &text).expect("invalid scenario");
         let Err(error) = run(&scenario, RULE_REGISTRIES, |_| ()) else {
-            panic!("{line} does not fail");
+            panic!("{line} should fail");
         };
         let error = error.to_string();
         assert!(error.starts_with("line 4: "), "{error}");
@@ -380,32 +397,32 @@ fn runtime_errors_include_line_number() {
 #[test]
 fn scene_reader_matches_toml_parser() {
     for (id, text) in SCENES {
-        let scenario = Scenario::read(id, text).expect("a scene");
-        let scene = Scene::read(text).unwrap_or_else(|| panic!("{id} has another form"));
+        let scenario = Scenario::read(id, text).expect("invalid scene");
+        let scene = Scene::parse(text).unwrap_or_else(|| panic!("failed to parse scene {id}"));
         assert_eq!(Ok(scene.settings), scenario.settings(&Changes::new()));
         let parts = [Script::read(scene.lines), Script::sequel(scene.sequel)];
-        let mut parts = parts.map(|part| part.expect("the same lines")).into_iter();
-        let mut script = parts.next().expect("there are two");
+        let mut parts = parts.map(|part| part.expect("invalid script")).into_iter();
+        let mut script = parts.next().expect("missing script");
         let mut run = Run::new(scene.settings, RULE_REGISTRIES);
         loop {
             match script
                 .next(&run.frame())
                 .unwrap_or_else(|error| panic!("{id}: {error}"))
             {
-                Todo::End => match parts.next() {
+                ScriptStep::End => match parts.next() {
                     Some(sequel) => script = sequel,
                     None => break,
                 },
-                Todo::Pass(until) => drop(run.sim_mut().advance(until)),
-                Todo::Act(actions) => {
+                ScriptStep::Advance(until) => drop(run.sim_mut().advance(until)),
+                ScriptStep::Act(actions) => {
                     for action in actions {
-                        run.sim_mut().act(action).expect("it is possible");
+                        run.sim_mut().act(action).expect("failed to execute");
                     }
                 }
             }
         }
-        let film = scenario::run(&scenario, RULE_REGISTRIES, |_| ()).expect("it works");
-        let end = film.0.segments.last().map(|segment| segment.end.run_hash);
+        let result = scenario::run(&scenario, RULE_REGISTRIES, |_| ()).expect("the script failed");
+        let end = result.0.segments.last().map(|segment| segment.end.run_hash);
         assert_eq!(Some(run.frame().run_hash), end, "{id}");
     }
 }

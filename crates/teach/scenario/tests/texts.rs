@@ -12,7 +12,7 @@ use serde_json::Value;
 use symptoms::Library;
 
 /// Banned words: praise, and judgments of difficulty.
-const UNWANTED: [&str; 9] = [
+const BANNED_WORDS: [&str; 9] = [
     "simply",
     "just",
     "obviously",
@@ -24,35 +24,35 @@ const UNWANTED: [&str; 9] = [
     "简单",
 ];
 
-fn read(file: &str) -> String {
+fn read_scenario_file(file: &str) -> String {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../www/scenarios");
     fs::read_to_string(path.join(file)).unwrap_or_else(|error| panic!("{file}: {error}"))
 }
 
-fn lessons() -> Vec<(String, Scenario)> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../www/scenarios/lessons");
-    let names = fs::read_dir(folder).expect("the lessons");
-    let names = names.map(|entry| entry.expect("an entry").file_name());
+fn load_lessons() -> Vec<(String, Scenario)> {
+    let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../www/scenarios/lessons");
+    let names = fs::read_dir(dir).expect("failed to list the lessons");
+    let names = names.map(|entry| entry.expect("failed to read a directory entry").file_name());
     let read = |name: std::ffi::OsString| {
         let name = name.to_string_lossy().into_owned();
-        let text = read(&format!("lessons/{name}"));
+        let text = read_scenario_file(&format!("lessons/{name}"));
         let scenario = Scenario::read(&name, &text).unwrap_or_else(|error| panic!("{error}"));
-        let id = name.strip_suffix(".toml").expect("a lesson").to_owned();
+        let id = name.strip_suffix(".toml").expect("not a lesson").to_owned();
         (id, scenario)
     };
     names.map(read).collect()
 }
 
 /// Returns the first style problem in `text`, given limits on English words and Chinese characters.
-fn problem(text: &Text, words: usize, characters: usize) -> Option<String> {
+fn find_style_problem(text: &Text, words: usize, characters: usize) -> Option<String> {
     let (en, zh) = (&text.en, &text.zh);
     let lower = format!("{en} {zh}").to_lowercase();
-    let mut all = lower.split(|letter: char| !letter.is_alphanumeric());
+    let mut all = lower.split(|ch: char| !ch.is_alphanumeric());
     let count = en.split_whitespace().count();
-    let length = zh.chars().filter(|letter| !letter.is_ascii()).count();
+    let length = zh.chars().filter(|ch| !ch.is_ascii()).count();
     // A single word, such as a value, may be the same in both languages.
     if en.is_empty() || zh.is_empty() || (en == zh && count > 1) {
-        Some("a language is missing".to_owned())
+        Some("missing translation".to_owned())
     } else if count > words {
         Some(format!("{count} words, at most {words}"))
     } else if length > characters {
@@ -60,18 +60,18 @@ fn problem(text: &Text, words: usize, characters: usize) -> Option<String> {
     } else if lower.contains(['!', '！', '\n']) {
         Some("an exclamation mark or a line break".to_owned())
     } else if zh.contains([',', ';', '?']) {
-        Some("Chinese has its own punctuation".to_owned())
+        Some("ASCII punctuation in Chinese text".to_owned())
     } else {
-        all.find(|word| UNWANTED.contains(word))
-            .map(|word| format!("{word:?} is not said here"))
+        all.find(|word| BANNED_WORDS.contains(word))
+            .map(|word| format!("{word:?} is a banned word"))
     }
 }
 
 #[test]
 fn lesson_texts_follow_style_rules() {
     let mut problems = Vec::new();
-    for (id, scenario) in lessons() {
-        let lesson = scenario.lesson.expect("a lesson");
+    for (id, scenario) in load_lessons() {
+        let lesson = scenario.lesson.expect("not a lesson");
         let Lesson {
             title,
             idea,
@@ -79,19 +79,19 @@ fn lesson_texts_follow_style_rules() {
             alone,
             ..
         } = &lesson;
-        let mut judge = |what: String, text: &Text, (words, characters)| {
-            if let Some(problem) = problem(text, words, characters) {
+        let mut check = |what: String, text: &Text, (words, characters)| {
+            if let Some(problem) = find_style_problem(text, words, characters) {
                 problems.push(format!("{id}, {what}: {problem}: {} {}", text.en, text.zh));
             }
         };
         for (text, words) in [(title, 8), (idea, 20), (paper, 15), (alone, 25)] {
-            judge("about it".to_owned(), text, (words, 60));
+            check("about it".to_owned(), text, (words, 60));
         }
         for (nth, step) in (1..).zip(&scenario.steps) {
-            judge(format!("step {nth}"), &step.text, (45, 80));
+            check(format!("step {nth}"), &step.text, (45, 80));
             for answer in &step.answers {
-                judge(format!("step {nth}, answer"), &answer.text, (20, 40));
-                judge(format!("step {nth}, reply"), &answer.reply, (25, 45));
+                check(format!("step {nth}, answer"), &answer.text, (20, 40));
+                check(format!("step {nth}, reply"), &answer.reply, (25, 45));
             }
         }
     }
@@ -102,13 +102,13 @@ fn lesson_texts_follow_style_rules() {
 fn course_test_texts_follow_style_rules() {
     let mut problems = Vec::new();
     for file in ["course/tinykv.toml", "course/mit6824.toml"] {
-        let tests = scenario::course::read(file, &read(file));
+        let tests = scenario::course::read(file, &read_scenario_file(file));
         for test in tests.unwrap_or_else(|error| panic!("{error}")) {
             let steps = test.steps.iter().map(|step| (&step.text, (30, 60)));
             // `checks` has a higher limit because each fault adds a sentence to it.
             let texts = steps.chain([(&test.checks, (70, 150))]);
             let found = texts.filter_map(|(text, (words, characters))| {
-                let problem = problem(text, words, characters)?;
+                let problem = find_style_problem(text, words, characters)?;
                 Some(format!("{}: {problem}: {} {}", test.name, text.en, text.zh))
             });
             problems.extend(found);
@@ -119,38 +119,35 @@ fn course_test_texts_follow_style_rules() {
 
 #[test]
 fn every_lesson_has_one_question_and_a_conclusion() {
-    for (id, scenario) in lessons() {
+    for (id, scenario) in load_lessons() {
         let questions = scenario
             .steps
             .iter()
             .filter(|step| !step.answers.is_empty());
         assert_eq!(questions.count(), 1, "{id}");
-        let last = scenario.steps.last().expect("steps");
+        let last = scenario.steps.last().expect("the lesson has no steps");
         assert!(last.answers.is_empty(), "{id}");
-        assert!(
-            last.until.is_empty(),
-            "{id} ends with a step that nothing follows"
-        );
+        assert!(last.until.is_empty(), "{id} must not end with a task");
     }
 }
 
 #[test]
 fn index_lists_every_lesson_once() {
-    let index: Index = toml::from_str(&read("index.toml")).expect("an index");
+    let index: Index = toml::from_str(&read_scenario_file("index.toml")).expect("invalid index");
     let entries: Vec<Entry> = index
         .chapters
         .into_iter()
-        .flat_map(|one| one.lessons)
+        .flat_map(|chapter| chapter.lessons)
         .collect();
     let ids: BTreeSet<&String> = entries.iter().map(|entry| &entry.id).collect();
-    let lessons = lessons();
+    let lessons = load_lessons();
     assert_eq!(ids, lessons.iter().map(|(id, _)| id).collect());
-    assert_eq!(ids.len(), entries.len(), "a lesson is there twice");
+    assert_eq!(ids.len(), entries.len(), "duplicate lesson in the index");
     for entry in &entries {
         let (_, scenario) = { lessons.iter() }
             .find(|(id, _)| *id == entry.id)
-            .expect("it is there");
-        let lesson = scenario.lesson.as_ref().expect("a lesson");
+            .expect("indexed lesson should exist");
+        let lesson = scenario.lesson.as_ref().expect("not a lesson");
         assert_eq!(
             (&lesson.title, lesson.minutes, &lesson.paper),
             (&entry.title, entry.minutes, &entry.paper)
@@ -164,34 +161,39 @@ fn index_lists_every_lesson_once() {
 }
 
 /// Returns the field names of `T`, extracted from serde's unknown-field error.
-fn fields<T: DeserializeOwned>() -> BTreeSet<String> {
+fn field_names<T: DeserializeOwned>() -> BTreeSet<String> {
     let error = serde_json::from_str::<T>(r#"{ "?": 0 }"#)
         .err()
-        .expect("no such field");
+        .expect("the unknown field should be rejected");
     let (_, expected) = { error.to_string() }
         .split_once("expected ")
         .map(|(before, after)| (before.to_owned(), after.to_owned()))
-        .expect("a list of fields");
+        .expect("the error should list the fields");
     let names = expected.split('`').skip(1).step_by(2);
     names.map(str::to_owned).collect()
 }
 
 #[test]
 fn schema_matches_fields_and_syntax() {
-    let schema: Value = serde_json::from_str(&read("schema.json")).expect("a schema");
+    let schema: Value =
+        serde_json::from_str(&read_scenario_file("schema.json")).expect("invalid schema");
     let definitions = &schema["definitions"];
     let known = |name: &str| -> BTreeSet<String> {
         let properties = definitions[name]["properties"].as_object();
-        properties.expect("properties").keys().cloned().collect()
+        properties
+            .expect("missing properties")
+            .keys()
+            .cloned()
+            .collect()
     };
-    assert_eq!(known("Scenario"), fields::<Scenario>());
-    assert_eq!(known("Lesson"), fields::<Lesson>());
-    assert_eq!(known("Step"), fields::<LessonStep>());
-    assert_eq!(known("Answer"), fields::<Answer>());
-    assert_eq!(known("Text"), fields::<Text>());
+    assert_eq!(known("Scenario"), field_names::<Scenario>());
+    assert_eq!(known("Lesson"), field_names::<Lesson>());
+    assert_eq!(known("Step"), field_names::<LessonStep>());
+    assert_eq!(known("Answer"), field_names::<Answer>());
+    assert_eq!(known("Text"), field_names::<Text>());
     let examples = |name: &str| -> Vec<String> {
         let examples = definitions[name]["examples"].clone();
-        serde_json::from_value(examples).expect("lines")
+        serde_json::from_value(examples).expect("invalid examples")
     };
     for line in examples("Instruction") {
         let read = Line::try_from(line.clone());
@@ -209,8 +211,8 @@ fn schema_matches_fields_and_syntax() {
 #[test]
 fn symptom_doc_links_are_valid() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../docs/guide/failing-tests.md");
-    let page = fs::read_to_string(path).expect("the page about symptoms");
-    let library = Library::read().expect("complete data files");
+    let page = fs::read_to_string(path).expect("failed to read failing-tests.md");
+    let library = Library::read().expect("invalid symptom data");
     let links = page.split('`').filter_map(|text| text.strip_prefix('?'));
     let mut count = 0;
     for link in links.filter(|link| !link.ends_with("=NAME") && !link.ends_with("=TEXT")) {
@@ -224,7 +226,7 @@ fn symptom_doc_links_are_valid() {
         if let Some(bug) = value("bug") {
             assert!(library.demo(bug).is_some(), "{link}");
         } else {
-            let all = lessons();
+            let all = load_lessons();
             let lesson = all
                 .iter()
                 .find(|(id, _)| Some(id.as_str()) == value("lesson"));

@@ -6,7 +6,7 @@ use scenario::{Line, Run, Scenario, run, write};
 use types::{action::Action, settings::Settings};
 
 /// Instructions for the property test to choose from.
-const DONE: [&str; 46] = [
+const INSTRUCTIONS: [&str; 46] = [
     "crash S1",
     "crash S2 S3",
     "restart S1",
@@ -73,20 +73,23 @@ proptest! {
 
     #[test]
     fn exported_scenario_reproduces_run(
-        script in prop::collection::vec((prop::sample::select(&DONE[..]), 0..900_000_u64), 1..16),
+        script in prop::collection::vec(
+            (prop::sample::select(&INSTRUCTIONS[..]), 0..900_000_u64),
+            1..16,
+        ),
         seed in 1..1_000_u64,
     ) {
         let mut author = Run::new(settings(seed), RULE_REGISTRIES);
-        author.carry_out(&Line::Run(1_500_000)).expect("time passes");
+        author.execute(&Line::Run(1_500_000)).expect("failed to advance time");
         for (line, us) in script {
-            let line = Line::try_from(line.to_owned()).expect("a line");
+            let line = Line::try_from(line.to_owned()).expect("invalid line");
             // Ignore instructions that are invalid in the current state.
-            drop(author.carry_out(&line));
-            author.carry_out(&Line::Run(us)).expect("time passes");
+            drop(author.execute(&line));
+            author.execute(&Line::Run(us)).expect("failed to advance time");
         }
-        let recording = author.recording().expect("it is recorded");
+        let recording = author.recording().expect("failed to record");
         let text = write(&recording, RULE_REGISTRIES);
-        let (_, after_head) = text.split_once("\nsettings").expect("it has settings");
+        let (_, after_head) = text.split_once("\nsettings").expect("missing settings");
         prop_assert!(!after_head.contains('#'), "{text}");
         let scenario = Scenario::read("written", &text);
         let scenario = scenario.unwrap_or_else(|error| panic!("{error}\n{text}"));
@@ -100,11 +103,13 @@ proptest! {
 fn resumed_cluster_exports_warning_and_relative_times() {
     let mut author = Run::new(settings(1), RULE_REGISTRIES);
     author
-        .carry_out(&Line::Run(5_000_000))
-        .expect("time passes");
+        .execute(&Line::Run(5_000_000))
+        .expect("failed to advance time");
     author.sim_mut().reload();
-    author.carry_out(&Line::Run(250_000)).expect("time passes");
-    let recording = author.recording().expect("it is recorded");
+    author
+        .execute(&Line::Run(250_000))
+        .expect("failed to advance time");
+    let recording = author.recording().expect("failed to record");
     let text = write(&recording, RULE_REGISTRIES);
     assert!(
         text.contains("# A scenario starts with a new cluster"),
@@ -117,8 +122,8 @@ fn resumed_cluster_exports_warning_and_relative_times() {
 fn unsupported_action_is_exported_as_comment() {
     let mut author = Run::new(settings(1), RULE_REGISTRIES);
     let added = author.sim_mut().act(Action::AddStore);
-    added.expect("there are fewer than nine");
-    let recording = author.recording().expect("it is recorded");
+    added.expect("failed to add a store");
+    let recording = author.recording().expect("failed to record");
     let text = write(&recording, RULE_REGISTRIES);
     assert!(
         text.contains("# Not supported in scenarios: a store was added"),

@@ -1,16 +1,16 @@
-//! The lecturer's side: the cluster at the moment when students take over, the goal, and what they
-//! may do.
+//! An exercise: the cluster state that students start from, the goal, and the actions that they
+//! may perform.
 
 use cluster::{
-    ClusterConfig, Conductor, ExternalInput, INSTANT_MAX, RecordedInput, Recording, SavedCluster,
+    ClusterConfig, Conductor, ExternalInput, MAX_INSTANT, RecordedInput, Recording, SavedCluster,
     replay::Continuation,
 };
 use mutants::RULE_REGISTRIES;
 use protocol::{
-    link::run_of,
+    link::decode_fragment,
     submissions::{File, Task},
 };
-use scenario::{Changes, Goal, Line, ReadError, Scenario, Script, Todo};
+use scenario::{Changes, Goal, Line, ReadError, Scenario, Script, ScriptStep};
 use types::{
     id::RegionId,
     permission::{self, Permission},
@@ -20,28 +20,28 @@ use types::{
 
 use crate::{attributes, host::Host};
 
-/// Attributes that change neither the run nor its judgement.
+/// Attributes that affect neither the run nor its result.
 const DISPLAY_ATTRIBUTES: [&str; 21] = [
     "caption", "class", "dir", "embed", "hidden", "id", "lang", "part", "paused", "role", "show",
     "slot", "speed", "src", "style", "symptom", "tabindex", "text", "theme", "title", "until",
 ];
-/// The same for attributes that begin like this.
-const PREFIXES: [&str; 3] = ["aria_", "data_", "on"];
+/// Name prefixes of attributes that affect neither the run nor its result.
+const DISPLAY_PREFIXES: [&str; 3] = ["aria_", "data_", "on"];
 
 /// Why links cannot be checked against a [`Task`].
 #[derive(Debug, thiserror::Error)]
 pub enum ExerciseError {
-    #[error("the exercise has no goal; give one, such as leads(S3)")]
+    #[error("the exercise has no goal; add one, such as leads(S3)")]
     NoGoal,
     #[error("the goal: {0}")]
     Goal(String),
-    #[error("allow = {0:?}: the words are {words}", words = permission::WORDS)]
+    #[error("allow = {0:?}: valid values: {words}", words = permission::VALID_NAMES)]
     Allow(String),
-    #[error("the exercise begins with the file {0}; give that file, too")]
+    #[error("the exercise requires the file {0}; provide it as well")]
     NeedsFile(String),
-    #[error("{name} = {value:?} cannot be read")]
+    #[error("{name} = {value:?} is invalid")]
     Attribute { name: String, value: String },
-    #[error("links of a lesson cannot be checked; give a scene or an exercise")]
+    #[error("lesson links cannot be checked; use a scene or an exercise")]
     Lesson,
     #[error("with real disks a run depends on the student's computer; remove disks=\"real\"")]
     RealDisks,
@@ -49,16 +49,16 @@ pub enum ExerciseError {
     Setting(#[from] SettingError),
     #[error(transparent)]
     File(#[from] ReadError),
-    #[error("the start of the exercise fails: {0}")]
+    #[error("failed to start the exercise: {0}")]
     Start(String),
 }
 
-/// An exercise that is ready for any number of links.
+/// A prepared exercise, reusable for any number of links.
 #[derive(Debug, Clone)]
 pub struct Exercise {
-    /// The goal, as it is written.
+    /// The source text of the goal.
     pub goal_text: String,
-    /// The value of `allow`; absent if everything is allowed.
+    /// The value of `allow`, or `None` if everything is allowed.
     pub allow_text: Option<String>,
     pub(crate) goal: Goal,
     pub(crate) allowed: Option<Vec<Permission>>,
@@ -68,11 +68,11 @@ pub struct Exercise {
     pub(crate) saved: SavedCluster,
     /// The actions and single steps of the prepared part.
     pub(crate) prepared: Vec<RecordedInput>,
-    /// What goes on by itself until the student acts.
+    /// The script that keeps running until the student acts.
     pub(crate) sequel: Option<Script>,
 }
 
-/// What the attributes of an embed say about its run.
+/// The attributes of an embed that affect its run.
 #[derive(Default)]
 struct Embed {
     settings: Vec<(String, String)>,
@@ -97,7 +97,7 @@ impl Exercise {
     ///
     /// # Errors
     ///
-    /// [`ExerciseError`]
+    /// Returns [`ExerciseError`] if the task is invalid or its prepared part fails.
     pub fn open(task: &Task) -> Result<Self, ExerciseError> {
         let embed = Embed::read(&task.embed)?;
         let start = embed.start(task.file.as_ref())?;
@@ -105,20 +105,20 @@ impl Exercise {
             Start::Scenario(file) => (file.goal.clone(), file.allow.clone()),
             Start::New(_) | Start::Recorded(_) => (None, None),
         };
-        let given = |text: &str| Some(text.trim().to_owned()).filter(|text| !text.is_empty());
-        let goal_text = given(&task.goal).or(embed.goal).or(file_goal);
+        let non_empty = |text: &str| Some(text.trim().to_owned()).filter(|text| !text.is_empty());
+        let goal_text = non_empty(&task.goal).or(embed.goal).or(file_goal);
         let goal_text = goal_text.ok_or(ExerciseError::NoGoal)?;
         let goal = Goal::read(&goal_text).map_err(ExerciseError::Goal)?;
-        let allow_text = given(&task.allow).or(embed.allow).or(file_allow);
+        let allow_text = non_empty(&task.allow).or(embed.allow).or(file_allow);
         let read = |text: &String| {
-            Permission::read_all(text).ok_or_else(|| ExerciseError::Allow(text.clone()))
+            Permission::parse_list(text).ok_or_else(|| ExerciseError::Allow(text.clone()))
         };
         let allowed = allow_text.as_ref().map(read).transpose()?;
         let (mut host, sequel) = start.prepare(embed.at)?;
         if let Some(region) = embed.region {
             host.conductor.show(region);
         }
-        let mut recording = Recording::decode(&host.conductor.take_chunk()).map_err(fails)?;
+        let mut recording = Recording::decode(&host.conductor.take_chunk()).map_err(start_error)?;
         let segment = recording.segments.remove(0);
         host.conductor.stop_recording();
         Ok(Self {
@@ -128,26 +128,26 @@ impl Exercise {
             allowed,
             host,
             saved: segment.saved,
-            prepared: segment.inputs.into_iter().filter(is_by_hand).collect(),
+            prepared: segment.inputs.into_iter().filter(is_manual_input).collect(),
             sequel,
         })
     }
 }
 
-/// Whether a person or a script makes this input, and not the host.
-pub(crate) const fn is_by_hand(recorded: &RecordedInput) -> bool {
+/// Returns whether the input came from a user or a script rather than from the host.
+pub(crate) const fn is_manual_input(recorded: &RecordedInput) -> bool {
     matches!(recorded.input, ExternalInput::Act(_) | ExternalInput::Step)
 }
 
-fn fails(reason: impl std::fmt::Display) -> ExerciseError {
+fn start_error(reason: impl std::fmt::Display) -> ExerciseError {
     ExerciseError::Start(reason.to_string())
 }
 
 impl Embed {
     fn read(text: &str) -> Result<Self, ExerciseError> {
         let mut embed = Self::default();
-        for (name, value) in attributes::read(text) {
-            let wrong = || ExerciseError::Attribute {
+        for (name, value) in attributes::parse_attributes(text) {
+            let invalid = || ExerciseError::Attribute {
                 name: name.clone(),
                 value: value.chars().take(80).collect(),
             };
@@ -157,22 +157,24 @@ impl Embed {
                 "scenario" | "scene" => embed.scenario = Some(value),
                 "recording" => embed.recording = Some(value),
                 "link" => {
-                    let run = value.find('#').and_then(|at| run_of(&value[at..]));
-                    embed.link = Some(run.ok_or_else(wrong)?);
+                    let run = value.find('#').and_then(|at| decode_fragment(&value[at..]));
+                    embed.link = Some(run.ok_or_else(invalid)?);
                 }
                 "at" => match Line::try_from(format!("run {value} s")) {
                     Ok(Line::Run(us)) => embed.at = Some(VirtualTime::new(us)),
-                    _ => return Err(wrong()),
+                    _ => return Err(invalid()),
                 },
                 "region" => {
-                    embed.region = Some(RegionId::new(value.parse().map_err(|_| wrong())?));
+                    embed.region = Some(RegionId::new(value.parse().map_err(|_| invalid())?));
                 }
                 "lesson" | "step" => return Err(ExerciseError::Lesson),
                 "disks" if value == "real" => return Err(ExerciseError::RealDisks),
                 "disks" => {}
                 name if DISPLAY_ATTRIBUTES.contains(&name) => {}
-                name if PREFIXES.iter().any(|prefix| name.starts_with(prefix))
-                    && SettingSpec::named(name).is_err() => {}
+                name if DISPLAY_PREFIXES
+                    .iter()
+                    .any(|prefix| name.starts_with(prefix))
+                    && SettingSpec::by_name(name).is_err() => {}
                 _ => embed.settings.push((name, value)),
             }
         }
@@ -180,16 +182,16 @@ impl Embed {
     }
 
     fn start(&self, file: Option<&File>) -> Result<Start, ExerciseError> {
-        let mut settings = protocol::scene::usual_settings();
+        let mut settings = protocol::scene::default_settings();
         for (name, value) in &self.settings {
-            let spec = SettingSpec::named(name)?;
+            let spec = SettingSpec::by_name(name)?;
             spec.set(&mut settings, spec.parse(value)?)?;
         }
         if let Some(file) = file {
             return Start::from_file(file);
         }
         if let Some(run) = &self.link {
-            let recording = Recording::decode_any(run).map_err(fails)?;
+            let recording = Recording::decode_any(run).map_err(start_error)?;
             return Ok(Start::Recorded(recording));
         }
         match self.recording.as_ref().or(self.scenario.as_ref()) {
@@ -205,7 +207,7 @@ impl Start {
     fn from_file(file: &File) -> Result<Self, ExerciseError> {
         // Every recording has a zero byte, and no scenario has one.
         if file.bytes.contains(&0) {
-            let recording = Recording::decode_any(&file.bytes).map_err(fails)?;
+            let recording = Recording::decode_any(&file.bytes).map_err(start_error)?;
             return Ok(Self::Recorded(recording));
         }
         let scenario = Scenario::read(&file.name, &String::from_utf8_lossy(&file.bytes))?;
@@ -215,7 +217,7 @@ impl Start {
         }
     }
 
-    /// The cluster as a student gets it, and what would go on by itself.
+    /// Returns the cluster in the student's starting state, and the remaining script.
     fn prepare(self, at: Option<VirtualTime>) -> Result<(Host, Option<Script>), ExerciseError> {
         let new = |settings| {
             let workload = None;
@@ -225,48 +227,54 @@ impl Start {
             Self::New(settings) => Ok((new(*settings), None)),
             Self::Recorded(recording) => {
                 let run = Continuation::new(recording, RULE_REGISTRIES);
-                let run = run.and_then(|run| run.advance(INSTANT_MAX));
-                Ok((Host::take_over(run.map_err(fails)?.finish()), None))
+                let run = run.and_then(|run| run.advance(MAX_INSTANT));
+                Ok((Host::take_over(run.map_err(start_error)?.finish()), None))
             }
             Self::Scenario(scenario) => {
                 let mut host = new(scenario.settings(&Changes::new())?);
-                let sequel = follow(&mut host, &scenario, at).map_err(ExerciseError::Start)?;
+                let sequel =
+                    run_scenario(&mut host, &scenario, at).map_err(ExerciseError::Start)?;
                 Ok((host, Some(sequel)))
             }
         }
     }
 }
 
-/// Carries out a scenario as an embed does (`worker/src/conductor/script.rs`): to the end of
-/// `before`, or to the instant `at`. Returns the rest.
-fn follow(host: &mut Host, scenario: &Scenario, at: Option<VirtualTime>) -> Result<Script, String> {
+/// Runs a scenario as an embed does (`worker/src/conductor/script.rs`): to the end of
+/// `before`, or to the time `at`. Returns the remaining script.
+fn run_scenario(
+    host: &mut Host,
+    scenario: &Scenario,
+    at: Option<VirtualTime>,
+) -> Result<Script, String> {
     let texts = |lines: &[Line]| lines.iter().map(Line::text).collect();
     let (first, later) = scenario.line_numbers.split_at(scenario.before.len());
-    let mut script = Script::read(texts(&scenario.before))?.numbered(first);
-    let mut after = Some(Script::sequel(texts(&scenario.after))?.numbered(later));
+    let mut script = Script::read(texts(&scenario.before))?.with_line_numbers(first);
+    let mut after = Some(Script::sequel(texts(&scenario.after))?.with_line_numbers(later));
     loop {
         let frame = host.frame();
         let next_at = host.conductor.next_at();
-        let is_there = at.is_some_and(|at| frame.now >= at && next_at.is_none_or(|next| next > at));
+        let reached_target =
+            at.is_some_and(|at| frame.now >= at && next_at.is_none_or(|next| next > at));
         let todo = script.next(&frame);
-        let until = match (todo.map_err(|reason| script.place() + &reason)?, at) {
-            (Todo::Act(actions), _) => {
+        let until = match (todo.map_err(|reason| script.error_prefix() + &reason)?, at) {
+            (ScriptStep::Act(actions), _) => {
                 let mut actions = actions.into_iter();
                 let acted = actions.try_for_each(|action| host.act(action));
-                acted.map_err(|misuse| format!("{}{misuse}", script.place()))?;
+                acted.map_err(|misuse| format!("{}{misuse}", script.error_prefix()))?;
                 continue;
             }
-            (Todo::End, None) => break,
-            (Todo::End, Some(at)) => match after.take() {
+            (ScriptStep::End, None) => break,
+            (ScriptStep::End, Some(at)) => match after.take() {
                 Some(after) => {
                     script = after;
                     continue;
                 }
                 None => at,
             },
-            (Todo::Pass(until), _) => at.map_or(until, |at| until.min(at)),
+            (ScriptStep::Advance(until), _) => at.map_or(until, |at| until.min(at)),
         };
-        if is_there {
+        if reached_target {
             break;
         }
         host.open_round(until);

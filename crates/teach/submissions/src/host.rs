@@ -1,7 +1,7 @@
 //! The cluster that a submission is replayed on. It uses the same [`MemoryHost`] as an embed, so
 //! the same actions give the same run.
 
-use cluster::{Conductor, HistoryJudge, MemoryHost, Server, check_rules, replay::Continued};
+use cluster::{Conductor, HistoryChecker, MemoryHost, Server, check_rules, replay::Continued};
 use mutants::RULE_REGISTRIES;
 use types::{
     action::{Action, Misuse},
@@ -15,18 +15,18 @@ use types::{
 pub(crate) struct Host {
     pub(crate) conductor: Conductor,
     stores: MemoryHost<Server>,
-    judge: HistoryJudge,
+    checker: HistoryChecker,
 }
 
 impl Host {
     /// Starts the stores of a conductor that has not run yet.
     pub(crate) fn start(mut conductor: Conductor) -> Self {
-        conductor.watch();
+        conductor.enable_invariant_checks();
         conductor.record_ui_client();
         Self::new(conductor, MemoryHost::new(RULE_REGISTRIES))
     }
 
-    /// Continues the lecturer's own recorded run.
+    /// Continues the instructor's own recorded run.
     pub(crate) fn take_over(run: Continued<Server>) -> Self {
         Self::new(run.conductor, run.host)
     }
@@ -34,19 +34,19 @@ impl Host {
     fn new(mut conductor: Conductor, mut stores: MemoryHost<Server>) -> Self {
         stores.settle(&mut conductor);
         Self {
-            judge: HistoryJudge::new(conductor.event().segment == 1),
+            checker: HistoryChecker::new(conductor.event().segment == 1),
             conductor,
             stores,
         }
     }
 
-    /// What the embed would show now.
+    /// Returns the current frame, including the linearizability verdict.
     pub(crate) fn frame(&mut self) -> Frame {
         for event in self.conductor.take_history().events {
-            self.judge.take(&event);
+            self.checker.observe(&event);
         }
         let mut frame = self.conductor.frame();
-        frame.checks.history = self.judge.check();
+        frame.checks.history = self.checker.check();
         frame
     }
 
@@ -57,7 +57,7 @@ impl Host {
         Ok(())
     }
 
-    /// Opens the next round up to `until`. Returns false if there is none. Then the clock shows
+    /// Opens the next round up to `until`. If there is none, returns false and sets the clock to
     /// `until`.
     pub(crate) fn open_round(&mut self, until: VirtualTime) -> bool {
         let next = |conductor: &mut Conductor| conductor.next(until);
@@ -75,13 +75,13 @@ impl Host {
         self.stores.open_disk(store).cycle()
     }
 
-    /// Gives the conductor all answers of the open round.
+    /// Delivers all responses of the open round to the conductor.
     pub(crate) fn close_round(&mut self) {
         self.stores.close_round(&mut self.conductor);
     }
 
-    /// Gives the conductor the answer of one store, if the open round waits for it.
-    pub(crate) fn answer(&mut self, store: StoreId) {
+    /// Delivers one store's response to the conductor, if the open round is waiting for it.
+    pub(crate) fn deliver_response(&mut self, store: StoreId) {
         self.stores.deliver_from(&mut self.conductor, store);
     }
 }

@@ -1,13 +1,13 @@
 //! Checks the links that students submit (`docs/guide/submissions.md`).
 //!
-//! A link is hostile. The check takes only its actions, single steps and their moments. It plays
-//! them on the lecturer's own [`Exercise`], and judges goal and `allow` there.
+//! Links are untrusted. The check uses only their actions, single steps and timing. It replays
+//! them on the instructor's own [`Exercise`], and checks the goal and `allow` there.
 //!
 //! * [`read_list`] finds names and links in a pasted table.
 //! * [`Exercise::check`] gives the [`Outcome`] of one link.
 //! * [`report`] translates outcomes into rows and a table for spreadsheets.
 //!
-//! This crate has no clock and no threads. The page and `cargo xtask check-links` bring them.
+//! This crate has no clock and no threads. The page and `cargo xtask check-links` provide them.
 
 mod attributes;
 mod exercise;
@@ -21,5 +21,5 @@ pub use exercise::{Exercise, ExerciseError};
 pub use list::{Submission, read_list};
 pub use outcome::{Ending, Outcome, Played, Refusal, Unchecked};
 
-/// The real time that callers give to one link, in seconds.
-pub const SECONDS_MAX: u64 = 60;
+/// Timeout for checking one link, in real seconds.
+pub const TIMEOUT_SECS: u64 = 60;

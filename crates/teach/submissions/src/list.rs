@@ -1,20 +1,20 @@
 //! Finds names and links in a list: lines of text, a CSV file, or cells copied from a spreadsheet.
 
-use protocol::link::START as RUN;
+use protocol::link::PREFIX as RUN;
 use serde::{Deserialize, Serialize};
 
-/// Longer names are cut, in characters.
-const NAME_MAX: usize = 80;
+/// Longer names are truncated.
+const MAX_NAME_CHARS: usize = 80;
 const SEPARATORS: [char; 5] = ['\t', ',', ';', '，', '；'];
-/// A first line without a link is the head of a table if it has one of these words.
-const HEADS: [&str; 4] = ["link", "links", "url", "链接"];
+/// A first line without a link is a header row if it contains one of these words.
+const HEADER_KEYWORDS: [&str; 4] = ["link", "links", "url", "链接"];
 
 /// One line of the list.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Submission {
     /// The cells before the link, or those after it if there are none. It may be empty.
     pub name: String,
-    /// The different runs in the line, each as the fragment of an address: `#run=…`. The rest of a
+    /// The different runs in the line, each as a URL fragment: `#run=…`. The rest of a
     /// link is dropped, because it could lead to any site.
     pub runs: Vec<String>,
 }
@@ -29,26 +29,27 @@ pub fn read_list(text: &str) -> Vec<Submission> {
     let mut list = Vec::new();
     while !rest.is_empty() {
         let cells;
-        (cells, rest) = line(rest);
-        list.push(submission(&cells));
+        (cells, rest) = split_row(rest);
+        list.push(parse_submission(&cells));
     }
-    if list.first().is_some_and(is_head) {
+    if list.first().is_some_and(is_header) {
         list.remove(0);
     }
     list
 }
 
-fn is_head(first: &Submission) -> bool {
-    let mut words = first.name.split(|sign: char| !sign.is_alphanumeric());
-    first.runs.is_empty() && words.any(|word| HEADS.contains(&word.to_lowercase().as_str()))
+fn is_header(first: &Submission) -> bool {
+    let mut words = first.name.split(|ch: char| !ch.is_alphanumeric());
+    first.runs.is_empty()
+        && words.any(|word| HEADER_KEYWORDS.contains(&word.to_lowercase().as_str()))
 }
 
 /// The cells of the first line, and the other lines. A cell in quotes can hold line breaks, so a
 /// student cannot add a line for somebody else.
-fn line(mut text: &str) -> (Vec<String>, &str) {
+fn split_row(mut text: &str) -> (Vec<String>, &str) {
     let mut cells = Vec::new();
     loop {
-        let (cell, rest) = in_quotes(text).unwrap_or_else(|| {
+        let (cell, rest) = split_quoted_cell(text).unwrap_or_else(|| {
             let (cell, rest) = text.split_at(text.find(ends_cell).unwrap_or(text.len()));
             (cell.to_owned(), rest)
         });
@@ -60,12 +61,12 @@ fn line(mut text: &str) -> (Vec<String>, &str) {
     }
 }
 
-fn ends_cell(sign: char) -> bool {
-    sign == '\n' || SEPARATORS.contains(&sign)
+fn ends_cell(ch: char) -> bool {
+    ch == '\n' || SEPARATORS.contains(&ch)
 }
 
-/// The first cell and the rest; absent unless quotes enclose the whole cell.
-fn in_quotes(text: &str) -> Option<(String, &str)> {
+/// Returns the first cell and the rest, or `None` unless the whole cell is quoted.
+fn split_quoted_cell(text: &str) -> Option<(String, &str)> {
     let mut rest = text.strip_prefix('"')?;
     let mut cell = String::new();
     loop {
@@ -85,7 +86,7 @@ fn in_quotes(text: &str) -> Option<(String, &str)> {
     }
 }
 
-fn submission(cells: &[String]) -> Submission {
+fn parse_submission(cells: &[String]) -> Submission {
     let cells = cells.iter().map(|cell| cell.trim());
     let cells: Vec<&str> = cells.filter(|cell| !cell.is_empty()).collect();
     let text = cells.join(", ");
@@ -97,23 +98,26 @@ fn submission(cells: &[String]) -> Submission {
         None => &words,
     };
     let name = name.join(" ");
-    let name = name.trim_end_matches([',', ':']).chars().take(NAME_MAX);
-    let is_base64 = |sign: char| sign.is_ascii_alphanumeric() || sign == '-' || sign == '_';
+    let name = name
+        .trim_end_matches([',', ':'])
+        .chars()
+        .take(MAX_NAME_CHARS);
+    let is_base64 = |ch: char| ch.is_ascii_alphanumeric() || ch == '-' || ch == '_';
     let mut runs = Vec::new();
     for rest in text.split(RUN).skip(1) {
-        let run = rest.split(|sign| !is_base64(sign)).next();
+        let run = rest.split(|ch| !is_base64(ch)).next();
         runs.push(format!("{RUN}{}", run.unwrap_or_default()));
     }
     runs.dedup();
     Submission {
-        name: printable(&name.collect::<String>()),
+        name: sanitize(&name.collect::<String>()),
         runs,
     }
 }
 
-/// The text without signs that move the cursor of a terminal, or turn the writing around.
-pub(crate) fn printable(text: &str) -> String {
-    let turns = |sign| matches!(sign, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
-    let breaks = |sign: char| sign.is_control() || matches!(sign, '\u{2028}' | '\u{2029}');
-    text.replace(|sign| breaks(sign) || turns(sign), " ")
+/// Replaces control characters and bidirectional overrides with spaces.
+pub(crate) fn sanitize(text: &str) -> String {
+    let is_bidi_control = |ch| matches!(ch, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+    let is_control = |ch: char| ch.is_control() || matches!(ch, '\u{2028}' | '\u{2029}');
+    text.replace(|ch| is_control(ch) || is_bidi_control(ch), " ")
 }

@@ -1,19 +1,19 @@
-//! What the check finds in one link.
+//! The result of checking one link.
 
 use types::{id::StoreId, permission::Permission, raft::Term, time::VirtualTime};
 
 /// The result for one link.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Outcome {
-    /// It is a run of the exercise.
+    /// The link contains a valid run of the exercise.
     Played(Played),
-    /// An embed of the exercise cannot have made it.
+    /// The link cannot have come from an embed of the exercise.
     Refused(Refusal),
-    /// Nothing can be said about it.
+    /// The link could not be checked.
     Unchecked(Unchecked),
 }
 
-/// A run of the exercise, up to the moment that decides it.
+/// A run of the exercise, up to the point where its result is decided.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Played {
     pub ending: Ending,
@@ -21,25 +21,25 @@ pub struct Played {
     pub at: VirtualTime,
     /// The student's own actions until then, as lines of a scenario.
     pub actions: Vec<String>,
-    /// The hash of these actions and their moments.
+    /// The hash of these actions and their timing.
     pub fingerprint: u64,
     /// Whether one of them injects a bug.
     pub injects_bug: bool,
-    /// The running stores that lead then.
+    /// The running leaders at that time.
     pub leaders: Vec<(StoreId, Term)>,
 }
 
-/// How a run of the exercise ends. Conditions are as the goal writes them.
+/// How a run of the exercise ends. Conditions are given as source text.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Ending {
     Reached,
     /// These conditions with `always` stopped holding.
-    Broke(Vec<String>),
-    /// The run ends without these conditions.
-    Lacks(Vec<String>),
+    Violated(Vec<String>),
+    /// These conditions were still unmet when the run ended.
+    Unmet(Vec<String>),
 }
 
-/// Why a link is no run of the exercise.
+/// Why a link is not a valid run of the exercise.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Refusal {
     /// The first setting that differs.
@@ -48,17 +48,17 @@ pub enum Refusal {
         found: String,
         wanted: String,
     },
-    /// Its cluster is older, or the prepared part is another one.
+    /// The run resumed a saved cluster, or its prepared part differs.
     OtherStart,
-    /// It ends within the prepared part.
+    /// The run ends within the prepared part.
     EndsEarly,
-    /// `allow` does not name this action.
+    /// `allow` does not permit this action.
     Forbidden {
         at: VirtualTime,
         action: String,
         permission: Permission,
     },
-    /// Its actions lead to another run than it claims.
+    /// Replaying the actions does not reproduce the recorded run.
     OtherRun,
 }
 
@@ -67,11 +67,11 @@ pub enum Refusal {
 pub enum Unchecked {
     NoLink,
     SeveralLinks,
-    /// Its run cannot be decoded. It has so many characters.
+    /// The run cannot be decoded. Contains its length in characters.
     Damaged(usize),
-    /// It needs this version of the engine.
+    /// The run requires this engine version.
     OtherEngine(u32),
-    /// It has too many events or actions, or its check takes too long.
+    /// The run has too many events or actions, or the check timed out.
     TooLong,
     /// The engine panicked or ran out of memory.
     Failed,

@@ -6,13 +6,13 @@
 use cluster::{ENGINE_VERSION, ExternalInput, Position, RecordedInput, Recording, Segment};
 use protocol::{
     lesson::GoalResult,
-    link::{LENGTH_MAX, START, run_of},
+    link::{MAX_LENGTH, PREFIX, decode_fragment},
 };
-use scenario::{Goal, Script, Todo};
+use scenario::{Goal, Script, ScriptStep};
 use types::{
     action::Action,
     codec,
-    frame::{Frame, Life, StoreFrame},
+    frame::{Frame, ProcessStatus, StoreFrame},
     id::StoreId,
     permission::Permission,
     raft::Role,
@@ -21,31 +21,31 @@ use types::{
 };
 
 use crate::{
-    Ending, Exercise, Outcome, Played, Refusal, Submission, Unchecked, exercise::is_by_hand,
+    Ending, Exercise, Outcome, Played, Refusal, Submission, Unchecked, exercise::is_manual_input,
     host::Host,
 };
 
-/// A longer run is not checked. Five idle stores have so many events in more than an hour.
-const EVENTS_MAX: u64 = 2_000_000;
-/// The same for actions and single steps.
-const INPUTS_MAX: usize = 20_000;
-/// A link that unpacks to more bytes is taken as damaged.
-const UNPACKED_MAX: usize = 1 << 20;
-/// The check asks for the real time once in so many turns.
-const TURNS_UNTIMED: u32 = 256;
+/// Longer runs are not checked. Five idle stores take over an hour to produce this many events.
+const MAX_EVENTS: u64 = 2_000_000;
+/// Maximum number of actions and single steps in a run.
+const MAX_INPUTS: usize = 20_000;
+/// A link that unpacks to more bytes is treated as corrupt.
+const MAX_UNPACKED_BYTES: usize = 1 << 20;
+/// Number of loop iterations between timeout checks.
+const TIMEOUT_CHECK_INTERVAL: u32 = 256;
 
 const OTHER_RUN: Outcome = Outcome::Refused(Refusal::OtherRun);
 const TOO_LONG: Outcome = Outcome::Unchecked(Unchecked::TooLong);
 
 impl Exercise {
-    /// Checks one submission. The check gives up as soon as `is_overdue` returns true.
+    /// Checks one submission. The check stops as soon as `is_overdue` returns true.
     ///
     /// # Panics
     ///
-    /// If a store panics, which some injected bugs cause.
+    /// Panics if a store panics, which some injected bugs cause.
     #[must_use]
     pub fn check(&self, submission: &Submission, is_overdue: &dyn Fn() -> bool) -> Outcome {
-        let played = read(submission).and_then(|segment| self.play(&segment, is_overdue));
+        let played = decode_segment(submission).and_then(|segment| self.play(&segment, is_overdue));
         played.map_or_else(|outcome| outcome, Outcome::Played)
     }
 
@@ -55,7 +55,9 @@ impl Exercise {
             closed: true,
             now: segment.end.now,
         };
-        let mut inputs = self.own_inputs(segment, end).map_err(Outcome::Refused)?;
+        let mut inputs = self
+            .student_inputs(segment, end)
+            .map_err(Outcome::Refused)?;
         let mut player = Player {
             allowed: self.allowed.as_deref(),
             host: self.host.clone(),
@@ -63,17 +65,17 @@ impl Exercise {
             sequel: self.sequel.clone(),
             actions: Vec::new(),
             decided: None,
-            wake: None,
+            next_wakeup: None,
             is_overdue,
-            turns: 0,
+            iterations: 0,
         };
-        player.look();
+        player.evaluate();
         while let Some(first) = inputs.first() {
-            let count = player.take(first, inputs)?;
+            let count = player.replay_input(first, inputs)?;
             inputs = &inputs[count..];
         }
-        player.reach(end)?;
-        // Otherwise the link would open another run than the one that was judged.
+        player.run_to(end)?;
+        // Otherwise the link would open a different run from the one that was checked.
         if player.host.conductor.run_hash() != segment.end.run_hash {
             return Err(OTHER_RUN);
         }
@@ -81,17 +83,20 @@ impl Exercise {
     }
 
     /// The inputs of a link after the prepared part, which must be that of the exercise.
-    fn own_inputs<'a>(
+    fn student_inputs<'a>(
         &self,
         segment: &'a Segment,
         end: Position,
     ) -> Result<&'a [RecordedInput], Refusal> {
         let (found, wanted) = (&segment.saved.settings, &self.saved.settings);
-        if let Some(spec) = TABLE.iter().find(|one| one.get(found) != one.get(wanted)) {
+        if let Some(spec) = TABLE
+            .iter()
+            .find(|item| item.get(found) != item.get(wanted))
+        {
             return Err(Refusal::Setting {
                 name: spec.name,
-                found: spec.text(spec.get(found)),
-                wanted: spec.text(spec.get(wanted)),
+                found: spec.format(spec.get(found)),
+                wanted: spec.format(spec.get(wanted)),
             });
         }
         let conductor = &self.host.conductor;
@@ -101,7 +106,7 @@ impl Exercise {
         let mut inputs = &segment.inputs[..];
         let mut prepared = self.prepared.iter();
         let mut is_same = segment.saved == self.saved;
-        while let (Some(nth), true) = (inputs.iter().position(is_by_hand), is_same) {
+        while let (Some(nth), true) = (inputs.iter().position(is_manual_input), is_same) {
             let Some(wanted) = prepared.next() else {
                 is_same = !is_early(inputs[nth].at);
                 break;
@@ -118,82 +123,87 @@ impl Exercise {
 }
 
 /// The run in the link of a submission.
-fn read(submission: &Submission) -> Result<Segment, Outcome> {
+fn decode_segment(submission: &Submission) -> Result<Segment, Outcome> {
     let fragment = match &submission.runs[..] {
         [] => return Err(Outcome::Unchecked(Unchecked::NoLink)),
-        [one] if one.len() > LENGTH_MAX => return Err(TOO_LONG),
-        [one] => one,
+        [only] if only.len() > MAX_LENGTH => return Err(TOO_LONG),
+        [only] => only,
         _ => return Err(Outcome::Unchecked(Unchecked::SeveralLinks)),
     };
-    let damaged = |_| Outcome::Unchecked(Unchecked::Damaged(fragment.len() - START.len()));
-    let bytes = run_of(fragment).unwrap_or_default();
-    let chunks = Recording::unpack(&bytes, UNPACKED_MAX).map_err(damaged)?;
-    if let Some(engine) = Recording::engine_of(&chunks).filter(|one| *one != ENGINE_VERSION) {
+    let damaged = |_| Outcome::Unchecked(Unchecked::Damaged(fragment.len() - PREFIX.len()));
+    let bytes = decode_fragment(fragment).unwrap_or_default();
+    let chunks = Recording::unpack(&bytes, MAX_UNPACKED_BYTES).map_err(damaged)?;
+    if let Some(engine) = Recording::engine_version(&chunks).filter(|only| *only != ENGINE_VERSION)
+    {
         return Err(Outcome::Unchecked(Unchecked::OtherEngine(engine)));
     }
     let recording = Recording::decode(&chunks).map_err(damaged)?;
     match <[Segment; 1]>::try_from(recording.segments) {
-        Ok([one]) if one.end.seq > EVENTS_MAX || one.inputs.len() > INPUTS_MAX => Err(TOO_LONG),
-        Ok([one]) => Ok(one),
+        Ok([only]) if only.end.seq > MAX_EVENTS || only.inputs.len() > MAX_INPUTS => Err(TOO_LONG),
+        Ok([only]) => Ok(only),
         Err(_) => Err(Outcome::Refused(Refusal::OtherStart)),
     }
 }
 
-/// A link in the middle of its check.
+/// The state of a link being replayed.
 struct Player<'a> {
     allowed: Option<&'a [Permission]>,
     host: Host,
     goal: Goal,
-    /// Absent after the student's first action.
+    /// `None` after the student's first action.
     sequel: Option<Script>,
     /// The student's own actions until the goal is decided, each with its line.
     actions: Vec<(RecordedInput, String)>,
     decided: Option<Played>,
-    /// When time alone will change what the goal or the sequel says.
-    wake: Option<VirtualTime>,
+    /// The next time at which a duration in the goal or the sequel elapses.
+    next_wakeup: Option<VirtualTime>,
     is_overdue: &'a dyn Fn() -> bool,
-    turns: u32,
+    iterations: u32,
 }
 
 impl Player<'_> {
-    /// Plays the `first` of some inputs. Returns how many of them are done.
-    fn take(&mut self, first: &RecordedInput, inputs: &[RecordedInput]) -> Result<usize, Outcome> {
+    /// Replays `first`, the first of `inputs`. Returns the number of inputs consumed.
+    fn replay_input(
+        &mut self,
+        first: &RecordedInput,
+        inputs: &[RecordedInput],
+    ) -> Result<usize, Outcome> {
         let mut count = 1;
         match &first.input {
             ExternalInput::Act(action) => {
-                self.reach(first.at)?;
+                self.run_to(first.at)?;
                 if let Action::FillDisk { store, full: true } = *action {
-                    self.answer_before_fill(store, inputs);
+                    self.deliver_before_fill(store, inputs);
                 }
-                match self.of_sequel(inputs) {
+                match self.match_sequel(inputs) {
                     Some((actions, used)) => {
                         count = used;
-                        actions.into_iter().try_for_each(|one| self.act(one))?;
+                        actions.into_iter().try_for_each(|item| self.act(item))?;
                     }
                     None => self.act_as_student(first, action)?,
                 }
             }
             ExternalInput::Step => {
-                self.reach(first.at)?;
+                self.run_to(first.at)?;
                 if !first.at.closed || !self.host.step() {
                     return Err(OTHER_RUN);
                 }
             }
             // Older embeds could take a crash mid-round, before or after this answer.
-            ExternalInput::AnswerCame(store) if !self.is_past(first.at) => {
-                self.reach(first.at)?;
-                self.host.answer(*store);
+            ExternalInput::OutputReceived(store) if !self.is_past(first.at) => {
+                self.run_to(first.at)?;
+                self.host.deliver_response(*store);
             }
             _ => return Ok(1),
         }
-        self.look();
+        self.evaluate();
         Ok(count)
     }
 
     /// Older embeds could fill a disk mid-round, and did not record whether the store's write of
     /// that round was already persisted. Both orders are honest. They differ only in what the store
     /// loads at its next start, so the recorded load selects the order.
-    fn answer_before_fill(&mut self, store: StoreId, inputs: &[RecordedInput]) {
+    fn deliver_before_fill(&mut self, store: StoreId, inputs: &[RecordedInput]) {
         // The last answer would have closed the round.
         if self.host.conductor.pending_outputs().len() < 2 {
             return;
@@ -205,22 +215,25 @@ impl Player<'_> {
             _ => None,
         });
         if loaded > Some(self.host.last_write(store)) {
-            self.host.answer(store);
+            self.host.deliver_response(store);
         }
     }
 
-    /// The next actions of the sequel, if they are due and the inputs begin with them; and how many
-    /// inputs that are. They may come late, because the sequel rests during single steps.
-    fn of_sequel(&mut self, inputs: &[RecordedInput]) -> Option<(Vec<Action>, usize)> {
+    /// If the sequel's next actions are due and `inputs` starts with them, returns them and the
+    /// number of inputs consumed. They may be late, because the sequel pauses during single steps.
+    fn match_sequel(&mut self, inputs: &[RecordedInput]) -> Option<(Vec<Action>, usize)> {
         let mut sequel = self.sequel.take().filter(Script::is_at_action)?;
-        let Ok(Todo::Act(actions)) = sequel.next(&self.host.frame()) else {
+        let Ok(ScriptStep::Act(actions)) = sequel.next(&self.host.frame()) else {
             return None;
         };
         let at = inputs.first()?.at;
-        let mut by_hand = inputs.iter().enumerate().filter(|(_, one)| is_by_hand(one));
+        let mut manual = inputs
+            .iter()
+            .enumerate()
+            .filter(|(_, item)| is_manual_input(item));
         let mut used = 0;
         for action in &actions {
-            let (nth, found) = by_hand.next()?;
+            let (nth, found) = manual.next()?;
             let is_same = matches!(&found.input, ExternalInput::Act(found) if found == action);
             used = (is_same && at.closed && found.at == at).then_some(nth + 1)?;
         }
@@ -254,10 +267,10 @@ impl Player<'_> {
     }
 
     /// Runs up to a position. The clock never passes an event that is due.
-    fn reach(&mut self, at: Position) -> Result<(), Outcome> {
+    fn run_to(&mut self, at: Position) -> Result<(), Outcome> {
         loop {
-            self.turns = self.turns.wrapping_add(1);
-            if self.turns.is_multiple_of(TURNS_UNTIMED) && (self.is_overdue)() {
+            self.iterations = self.iterations.wrapping_add(1);
+            if self.iterations.is_multiple_of(TIMEOUT_CHECK_INTERVAL) && (self.is_overdue)() {
                 return Err(TOO_LONG);
             }
             let conductor = &self.host.conductor;
@@ -268,58 +281,61 @@ impl Player<'_> {
             if (conductor.event().seq, !is_open, now) == (at.seq, at.closed, at.now) {
                 return Ok(());
             }
-            let until = self.wake.map_or(at.now, |wake| wake.min(at.now));
+            let until = self
+                .next_wakeup
+                .map_or(at.now, |next_wakeup| next_wakeup.min(at.now));
             if is_open {
                 self.host.close_round();
             } else if !self.host.open_round(until) && now == at.now {
                 return Err(OTHER_RUN);
             }
-            self.look();
+            self.evaluate();
         }
     }
 
-    /// Shows the cluster to the goal and to the sequel, unless a round is open.
-    fn look(&mut self) {
+    /// Evaluates the goal and the sequel against the current frame, unless a round is open.
+    fn evaluate(&mut self) {
         if self.host.conductor.is_round_open() {
             return;
         }
-        self.wake = None;
-        let sequel = self.sequel.as_mut().filter(|sequel| sequel.waits());
+        self.next_wakeup = None;
+        let sequel = self.sequel.as_mut().filter(|sequel| sequel.is_waiting());
         if self.decided.is_some() && sequel.is_none() {
             drop(self.host.conductor.take_history());
             return;
         }
         let frame = self.host.frame();
-        self.wake = sequel.and_then(|sequel| sequel.pass_waits(&frame));
+        self.next_wakeup = sequel.and_then(|sequel| sequel.skip_finished_waits(&frame));
         if self.decided.is_some() {
             return;
         }
-        self.decided = self.goal.look(&frame).map(|result| {
+        self.decided = self.goal.evaluate(&frame).map(|result| {
             let ending = match result {
                 GoalResult::Reached => Ending::Reached,
-                _ => Ending::Broke(self.goal.broken(&frame)),
+                _ => Ending::Violated(self.goal.violated_conditions(&frame)),
             };
-            self.played(ending, &frame)
+            self.to_played(ending, &frame)
         });
-        let wakes = [self.wake, self.goal.due_after(frame.now)];
-        self.wake = wakes.into_iter().flatten().min();
+        let wakes = [self.next_wakeup, self.goal.next_deadline(frame.now)];
+        self.next_wakeup = wakes.into_iter().flatten().min();
     }
 
     fn finish(mut self) -> Played {
         self.decided.take().unwrap_or_else(|| {
             let frame = self.host.frame();
-            let missing = self.goal.missing(&frame);
-            self.played(Ending::Lacks(missing), &frame)
+            let missing = self.goal.unmet_conditions(&frame);
+            self.to_played(Ending::Unmet(missing), &frame)
         })
     }
 
-    fn played(&self, ending: Ending, frame: &Frame) -> Played {
-        let leads = |store: &&StoreFrame| store.role == Role::Leader && store.life == Life::Up;
-        let leaders = frame.stores.iter().filter(leads);
+    fn to_played(&self, ending: Ending, frame: &Frame) -> Played {
+        let is_leader =
+            |store: &&StoreFrame| store.role == Role::Leader && store.life == ProcessStatus::Up;
+        let leaders = frame.stores.iter().filter(is_leader);
         let (inputs, actions): (Vec<RecordedInput>, _) = self.actions.iter().cloned().unzip();
-        let injects = |one: &RecordedInput| {
+        let injects = |item: &RecordedInput| {
             matches!(
-                one.input,
+                item.input,
                 ExternalInput::Act(Action::Rule { name: Some(_), .. })
             )
         };

@@ -10,13 +10,13 @@ use types::{permission::PERMISSIONS, time::VirtualTime};
 
 use crate::{
     Ending, Exercise, ExerciseError, Outcome, Played, Refusal, Submission, Unchecked,
-    list::printable,
+    list::sanitize,
 };
 
 /// Maximum number of actions that a row lists.
-const ACTIONS_SHOWN: usize = 3;
+const MAX_ACTIONS_SHOWN: usize = 3;
 /// Maximum characters per listed action.
-const ACTION_MAX: usize = 60;
+const MAX_ACTION_CHARS: usize = 60;
 
 /// The embedded texts of the checker.
 #[must_use]
@@ -25,7 +25,7 @@ pub fn locale(lang: Lang) -> Locale {
         Lang::En => include_str!("../../../../www/locales/submissions.en.ftl"),
         Lang::Zh => include_str!("../../../../www/locales/submissions.zh-CN.ftl"),
     };
-    Locale::read(lang, texts)
+    Locale::parse(lang, texts)
 }
 
 /// The row of a submission that has not been checked yet.
@@ -45,7 +45,11 @@ pub fn row(submission: &Submission, outcome: &Outcome, locale: &Locale) -> Row {
             (Status::Reached, "submissions-reached", played.messages())
         }
         Outcome::Played(played) => (Status::Missed, "submissions-missed", played.messages()),
-        Outcome::Refused(why) => (Status::Refused, "submissions-refused", vec![why.message()]),
+        Outcome::Refused(reason) => (
+            Status::Refused,
+            "submissions-refused",
+            vec![reason.message()],
+        ),
         Outcome::Unchecked(Unchecked::NoLink) if submission.name.is_empty() => {
             let status = Status::Empty;
             return Row {
@@ -53,26 +57,26 @@ pub fn row(submission: &Submission, outcome: &Outcome, locale: &Locale) -> Row {
                 ..Row::default()
             };
         }
-        Outcome::Unchecked(why) => (
+        Outcome::Unchecked(reason) => (
             Status::Unchecked,
             "submissions-unchecked",
-            vec![why.message()],
+            vec![reason.message()],
         ),
     };
-    let details = details.iter().map(|message| locale.say(message));
+    let details = details.iter().map(|message| locale.translate(message));
     let details = details.reduce(|head, tail| join_sentences(head, tail, locale));
     let mut row = Row {
         name: submission.name.clone(),
         status,
         verdict: locale.t(verdict),
-        details: printable(&details.unwrap_or_default()),
+        details: sanitize(&details.unwrap_or_default()),
         run: submission.runs.first().cloned(),
         ..Row::default()
     };
     match outcome {
         Outcome::Played(played) => {
             row.at
-                .extend((status == Status::Reached).then(|| seconds(played.at)));
+                .extend((status == Status::Reached).then(|| format_seconds(played.at)));
             row.fingerprint = (!played.actions.is_empty()).then_some(played.fingerprint);
         }
         Outcome::Unchecked(Unchecked::Damaged(_) | Unchecked::SeveralLinks) => row.run = None,
@@ -96,12 +100,12 @@ pub fn report(exercise: &Exercise, mut rows: Vec<Row>, locale: &Locale) -> Repor
         .with("total", rows.len() - count(Status::Empty))
         .with("lines", rows.len());
     let table = (waiting == 0).then(|| {
-        note_duplicates(&mut rows, locale);
-        table(&rows, locale)
+        mark_duplicates(&mut rows, locale);
+        format_tsv(&rows, locale)
     });
     let allow = exercise.allow_text.clone();
     Report {
-        summary: locale.say(&summary),
+        summary: locale.translate(&summary),
         goal: exercise.goal_text.clone(),
         allow: allow.unwrap_or_else(|| locale.t("submissions-everything")),
         rows,
@@ -112,13 +116,13 @@ pub fn report(exercise: &Exercise, mut rows: Vec<Row>, locale: &Locale) -> Repor
 impl Played {
     fn messages(&self) -> Vec<Message> {
         let unmet = |key: &'static str, conditions: &[String]| {
-            let message = Message::new(key).with("at", seconds(self.at));
-            vec![message.with("conditions", list(conditions.to_vec()))]
+            let message = Message::new(key).with("at", format_seconds(self.at));
+            vec![message.with("conditions", join_items(conditions.to_vec()))]
         };
         let mut messages = match &self.ending {
             Ending::Reached => Vec::new(),
-            Ending::Broke(conditions) => unmet("submissions-broke", conditions),
-            Ending::Lacks(conditions) => unmet("submissions-lacks", conditions),
+            Ending::Violated(conditions) => unmet("submissions-broke", conditions),
+            Ending::Unmet(conditions) => unmet("submissions-lacks", conditions),
         };
         messages.extend(self.leaders.iter().map(|(store, term)| {
             let message = Message::new("submissions-leader").with("store", store.to_string());
@@ -128,14 +132,18 @@ impl Played {
             messages.push(Message::new("submissions-no-leader"));
         }
         let count = self.actions.len();
-        let last = &self.actions[count.saturating_sub(ACTIONS_SHOWN)..];
+        let last = &self.actions[count.saturating_sub(MAX_ACTIONS_SHOWN)..];
         let last: Vec<String> = last.iter().map(|action| truncate(action)).collect();
         let actions = Message::new(match count {
             0 => "submissions-no-actions",
-            1..=ACTIONS_SHOWN => "submissions-actions",
+            1..=MAX_ACTIONS_SHOWN => "submissions-actions",
             _ => "submissions-last-actions",
         });
-        messages.push(actions.with("actions", list(last)).with("count", count));
+        messages.push(
+            actions
+                .with("actions", join_items(last))
+                .with("count", count),
+        );
         if self.injects_bug {
             messages.push(Message::new("submissions-bug"));
         }
@@ -161,9 +169,9 @@ impl Refusal {
                 action,
                 permission,
             } => {
-                let word = PERMISSIONS.iter().find(|(_, one)| one == permission);
+                let word = PERMISSIONS.iter().find(|(_, other)| other == permission);
                 Message::new("submissions-forbidden")
-                    .with("at", seconds(*at))
+                    .with("at", format_seconds(*at))
                     .with("action", truncate(action))
                     .with("permission", word.map_or("", |(word, _)| word))
             }
@@ -202,19 +210,19 @@ impl ExerciseError {
 }
 
 /// Truncated to milliseconds, like the page's clock.
-fn seconds(at: VirtualTime) -> String {
+fn format_seconds(at: VirtualTime) -> String {
     let ms = at.get() / 1_000;
     format!("{}.{:03}", ms / 1_000, ms % 1_000)
 }
 
 fn truncate(action: &str) -> String {
-    match action.char_indices().nth(ACTION_MAX) {
+    match action.char_indices().nth(MAX_ACTION_CHARS) {
         Some((end, _)) => format!("{}…", &action[..end]),
         None => action.to_owned(),
     }
 }
 
-fn list(items: Vec<String>) -> Arg {
+fn join_items(items: Vec<String>) -> Arg {
     Arg::join("submissions-join-items", items)
 }
 
@@ -224,7 +232,7 @@ fn join_sentences(head: String, tail: String, locale: &Locale) -> String {
 }
 
 /// Marks all rows that share a fingerprint, because the list does not show who copied from whom.
-fn note_duplicates(rows: &mut [Row], locale: &Locale) {
+fn mark_duplicates(rows: &mut [Row], locale: &Locale) {
     let mut groups: BTreeMap<u64, Vec<usize>> = BTreeMap::new();
     for (index, row) in rows.iter().enumerate() {
         if let Some(fingerprint) = row.fingerprint {
@@ -235,20 +243,20 @@ fn note_duplicates(rows: &mut [Row], locale: &Locale) {
         for &index in group {
             let other = group[usize::from(index == group[0])];
             let name = match rows[other].name.as_str() {
-                "" => locale.say(&Message::new("submissions-row").with("number", other + 1)),
+                "" => locale.translate(&Message::new("submissions-row").with("number", other + 1)),
                 name => name.to_owned(),
             };
             let note = match group.len() - 2 {
                 0 => Message::new("submissions-duplicate"),
                 more => Message::new("submissions-duplicates").with("more", more),
             };
-            rows[index].duplicate = locale.say(&note.with("name", name));
+            rows[index].duplicate = locale.translate(&note.with("name", name));
         }
     }
 }
 
 /// A header and one line per row, as tab-separated values.
-fn table(rows: &[Row], locale: &Locale) -> String {
+fn format_tsv(rows: &[Row], locale: &Locale) -> String {
     let header = [
         "submissions-name",
         "submissions-goal",
@@ -259,14 +267,14 @@ fn table(rows: &[Row], locale: &Locale) -> String {
     for row in rows {
         let details = join_sentences(row.details.clone(), row.duplicate.clone(), locale);
         let cells = [&row.name, &row.verdict, &row.at, &details];
-        table += &(cells.map(|text| cell(text)).join("\t") + "\n");
+        table += &(cells.map(|text| escape_cell(text)).join("\t") + "\n");
     }
     table
 }
 
 /// Escapes text so that a spreadsheet reads it as one cell, not as a formula or a quoted string.
-fn cell(text: &str) -> String {
-    let text = printable(text);
+fn escape_cell(text: &str) -> String {
+    let text = sanitize(text);
     let text = text.trim();
     match text.starts_with(['=', '+', '-', '@', '"', '＝', '＋', '－', '＠']) {
         true => format!("'{text}"),

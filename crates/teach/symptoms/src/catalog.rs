@@ -7,16 +7,16 @@ use i18n::Lang;
 
 use crate::{
     answer::{Course, TestGroup},
-    data::{DataError, Entry, entries},
+    data::{DataError, Entry, parse_entries},
     input::Input,
-    template::{Fit, Template},
+    template::{Match, Template},
 };
 
-const TINYKV_RAFT: &str = include_str!("../data/errors-raft.txt");
-const TINYKV_STORE: &str = include_str!("../data/errors-tinykv.txt");
-const MIT: &str = include_str!("../data/errors-mit.txt");
-const ETCD: &str = include_str!("../data/errors-etcd.txt");
-const GO: &str = include_str!("../data/errors-go.txt");
+const TINYKV_RAFT_ERRORS: &str = include_str!("../data/errors-raft.txt");
+const TINYKV_STORE_ERRORS: &str = include_str!("../data/errors-tinykv.txt");
+const MIT_ERRORS: &str = include_str!("../data/errors-mit.txt");
+const ETCD_ERRORS: &str = include_str!("../data/errors-etcd.txt");
+const GO_ERRORS: &str = include_str!("../data/errors-go.txt");
 const BEHAVIORS: &str = include_str!("../data/behaviors.txt");
 const TESTS: &str = include_str!("../data/tests.txt");
 const CAUSES: [&str; 6] = [
@@ -29,7 +29,7 @@ const CAUSES: [&str; 6] = [
 ];
 
 /// Markers of a line that ends a test. Other lines may be harmless log output.
-const FATAL: [&str; 3] = ["panic", "fatal", "_test.go:"];
+const FATAL_MARKERS: [&str; 3] = ["panic", "fatal", "_test.go:"];
 
 #[derive(Debug)]
 pub(crate) struct Catalog {
@@ -60,7 +60,7 @@ pub(crate) struct Symptom {
 enum Rank {
     /// Other failures follow from this one.
     First,
-    Usual,
+    Normal,
     /// Often printed when nothing is wrong.
     Last,
 }
@@ -77,14 +77,19 @@ pub(crate) struct Link {
 impl Catalog {
     pub(crate) fn read(course: Course, demos: &[Entry]) -> Result<Self, DataError> {
         let read = |files: &[&'static str]| {
-            let files = files.iter().map(|file| entries(file, Some(course)));
+            let files = files.iter().map(|file| parse_entries(file, Some(course)));
             Ok(files.collect::<Result<Vec<_>, DataError>>()?.concat())
         };
         let causes = read(&CAUSES)?;
         let mut symptoms = read(match course {
-            Course::TinyKv => &[TINYKV_STORE, TINYKV_RAFT, GO, BEHAVIORS],
-            Course::Mit => &[MIT, GO, BEHAVIORS],
-            Course::Etcd => &[ETCD],
+            Course::TinyKv => &[
+                TINYKV_STORE_ERRORS,
+                TINYKV_RAFT_ERRORS,
+                GO_ERRORS,
+                BEHAVIORS,
+            ],
+            Course::Mit => &[MIT_ERRORS, GO_ERRORS, BEHAVIORS],
+            Course::Etcd => &[ETCD_ERRORS],
         })?;
         // In a shared file, all causes of a symptom can belong to another course.
         symptoms.retain(|entry| !entry.get("cause").is_empty());
@@ -112,19 +117,22 @@ impl Catalog {
 
     /// The symptoms whose error line is in the text, at most one per line. They are ordered by
     /// rank, then fatal lines first, then by position.
-    pub(crate) fn matches(&self, input: &Input) -> Vec<(&Symptom, Fit)> {
+    pub(crate) fn matches(&self, input: &Input) -> Vec<(&Symptom, Match)> {
         let mut by_line = BTreeMap::new();
         for symptom in &self.symptoms {
-            if let Some(fit) = symptom.find(input) {
+            if let Some(matched) = symptom.find(input) {
                 by_line
-                    .entry(input.line(fit.all.start))
-                    .or_insert((symptom, fit));
+                    .entry(input.line(matched.all.start))
+                    .or_insert((symptom, matched));
             }
         }
         let mut matches: Vec<_> = by_line.into_iter().collect();
         matches.sort_by_key(|((start, end), (symptom, _))| {
             let line = &input.lower[*start..*end];
-            (symptom.rank, !FATAL.iter().any(|word| line.contains(word)))
+            (
+                symptom.rank,
+                !FATAL_MARKERS.iter().any(|word| line.contains(word)),
+            )
         });
         matches.into_iter().map(|(_, found)| found).collect()
     }
@@ -152,7 +160,7 @@ impl Catalog {
 
     /// The first test that Go reports as failed. After a panic there may be no such report, so this
     /// falls back to the last test that the text names.
-    pub(crate) fn test_in(&self, text: &str) -> Option<&Test> {
+    pub(crate) fn find_test_in(&self, text: &str) -> Option<&Test> {
         let is_separator = |char: char| !char.is_ascii_alphanumeric() && char != '_';
         match text.split_once("--- FAIL: ") {
             Some((_, rest)) => self.test(rest.split(is_separator).next()?),
@@ -181,7 +189,7 @@ impl Symptom {
     fn read(entry: Entry, causes: &[Entry], demos: &[Entry]) -> Result<Self, DataError> {
         let rank = match entry.get("rank") {
             "first" => Rank::First,
-            "" => Rank::Usual,
+            "" => Rank::Normal,
             "last" => Rank::Last,
             other => return Err(entry.invalid("rank", other)),
         };
@@ -213,12 +221,12 @@ impl Symptom {
     }
 
     /// The first occurrence of the error line in the text.
-    pub(crate) fn find(&self, input: &Input) -> Option<Fit> {
-        let fits = self
+    pub(crate) fn find(&self, input: &Input) -> Option<Match> {
+        let matches = self
             .templates
             .iter()
             .filter_map(|template| template.find(&input.lower));
-        fits.min_by_key(|fit| fit.all.start)
+        matches.min_by_key(|matched| matched.all.start)
     }
 
     /// Whether the catalog lists this symptom for a test. A symptom without `tests` applies to all.
@@ -235,7 +243,7 @@ mod tests {
     use crate::demo::DEMOS;
 
     fn catalogs() -> [Catalog; 3] {
-        let demos = entries(DEMOS, None).expect("valid demos");
+        let demos = parse_entries(DEMOS, None).expect("valid demos");
         Course::ALL.map(|course| Catalog::read(course, &demos).expect("valid data"))
     }
 
@@ -248,7 +256,7 @@ mod tests {
                 assert_eq!(has_sample, !symptom.templates.is_empty(), "{name}");
                 for sample in symptom.entry.all("sample") {
                     let matches = catalog.matches(&Input::new(sample));
-                    let names: Vec<_> = matches.iter().map(|(one, _)| one.entry.name).collect();
+                    let names: Vec<_> = matches.iter().map(|(item, _)| item.entry.name).collect();
                     assert_eq!(names, [name], "{sample}");
                 }
             }
@@ -263,7 +271,7 @@ mod tests {
         let linked: Vec<&str> = links.map(|link| link.cause.name).collect();
         for cause in CAUSES
             .iter()
-            .flat_map(|file| entries(file, None).expect("valid causes"))
+            .flat_map(|file| parse_entries(file, None).expect("valid causes"))
         {
             assert!(linked.contains(&cause.name), "{}", cause.name);
         }

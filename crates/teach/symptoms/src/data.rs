@@ -53,7 +53,10 @@ impl Entry {
 }
 
 /// Parses a file for one course. A field written as `field@course` is dropped for other courses.
-pub(crate) fn entries(file: &'static str, course: Option<Course>) -> Result<Vec<Entry>, DataError> {
+pub(crate) fn parse_entries(
+    file: &'static str,
+    course: Option<Course>,
+) -> Result<Vec<Entry>, DataError> {
     let mut entries: Vec<Entry> = Vec::new();
     for line in file
         .lines()

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use i18n::Lang;
 
-use crate::data::{DataError, Entry, entries};
+use crate::data::{DataError, Entry, parse_entries};
 
 pub(crate) const DEMOS: &str = include_str!("../data/demos.txt");
 
@@ -167,7 +167,7 @@ impl Demo {
 /// does not link the symptoms and causes into the calling program.
 #[must_use]
 pub fn demo(bug: &str, lang: Lang) -> Option<Demo> {
-    let entries = entries(DEMOS, None).ok()?;
+    let entries = parse_entries(DEMOS, None).ok()?;
     let entry = entries.iter().find(|entry| entry.name == bug)?;
     Demo::read(entry, lang).ok()
 }

@@ -7,13 +7,13 @@ use i18n::Lang;
 use crate::{
     answer::{Answer, Course, Found, Outcome, Question},
     catalog::{Catalog, Symptom},
-    data::{DataError, entries},
+    data::{DataError, parse_entries},
     demo::{DEMOS, Demo},
     input::Input,
 };
 
 /// Maximum length in bytes of a keyword query.
-const KEYWORDS_MAX: usize = 200;
+const MAX_QUERY_BYTES: usize = 200;
 
 /// The catalogs of all courses, and all demos.
 #[derive(Debug)]
@@ -38,7 +38,7 @@ impl Library {
     ///
     /// Returns the first invalid line or field.
     pub fn read() -> Result<Self, DataError> {
-        let demos = entries(DEMOS, None)?;
+        let demos = parse_entries(DEMOS, None)?;
         let catalogs = Course::ALL.map(|course| Catalog::read(course, &demos));
         let demos = demos
             .iter()
@@ -53,7 +53,9 @@ impl Library {
     /// one. Otherwise the answer only lists the candidates.
     #[must_use]
     pub fn answer(&self, question: &Question) -> Answer {
-        let mut answer = self.bug(question).unwrap_or_else(|| self.search(question));
+        let mut answer = self
+            .lookup_bug(question)
+            .unwrap_or_else(|| self.search(question));
         answer.number = question.number;
         answer
     }
@@ -70,10 +72,10 @@ impl Library {
     }
 
     /// If the text is the name of a demo, as for `?bug=NAME`, the cause that the demo reproduces.
-    fn bug(&self, question: &Question) -> Option<Answer> {
+    fn lookup_bug(&self, question: &Question) -> Option<Answer> {
         let bug = &self.demo(&question.text)?.bug;
         let is_selected = |course| question.course.is_none_or(|selected| selected == course);
-        let mut catalogs = self.catalogs.iter().filter(|one| is_selected(one.course));
+        let mut catalogs = self.catalogs.iter().filter(|item| is_selected(item.course));
         catalogs.find_map(|catalog| {
             let mut symptoms = catalog.symptoms.iter();
             let symptom = symptoms.find(|symptom| {
@@ -82,7 +84,7 @@ impl Library {
                     .iter()
                     .any(|link| link.cause.get("demo") == bug)
             })?;
-            let mut found = symptom.show_sample(question.lang);
+            let mut found = symptom.to_catalog_entry(question.lang);
             found
                 .causes
                 .retain(|cause| cause.demo.is_some() && cause.bug == *bug);
@@ -112,7 +114,7 @@ impl Library {
             return Answer {
                 outcome: candidates
                     .first()
-                    .map(|one| one.outcome)
+                    .map(|item| item.outcome)
                     .unwrap_or_default(),
                 other_courses: candidates
                     .into_iter()
@@ -138,7 +140,9 @@ impl Library {
             let test = test.and_then(|name| catalog.test(name));
             let is_listed = |symptom: &&Symptom| test.is_none_or(|test| symptom.applies_to(test));
             let listed = catalog.symptoms.iter().filter(is_listed);
-            answer.found = listed.map(|symptom| symptom.show_sample(lang)).collect();
+            answer.found = listed
+                .map(|symptom| symptom.to_catalog_entry(lang))
+                .collect();
             answer.tests = catalog.test_groups(lang);
             answer.test = test.map(|test| test.name.clone()).unwrap_or_default();
         }
@@ -150,16 +154,16 @@ impl<'a> Lookup<'a> {
     fn new(catalog: &'a Catalog, input: &Input, lang: Lang) -> Self {
         let matches = catalog.matches(input).into_iter();
         let mut found: Vec<Found> = matches
-            .map(|(symptom, fit)| symptom.show(input, Some(&fit), lang))
+            .map(|(symptom, matched)| symptom.show(input, Some(&matched), lang))
             .collect();
         let outcome = if input.text.trim().is_empty() {
             Outcome::Empty
         } else if !found.is_empty() {
             Outcome::Match
         } else {
-            if input.text.len() <= KEYWORDS_MAX {
+            if input.text.len() <= MAX_QUERY_BYTES {
                 let symptoms = catalog.with_keywords(input).into_iter();
-                found.extend(symptoms.map(|symptom| symptom.show_sample(lang)));
+                found.extend(symptoms.map(|symptom| symptom.to_catalog_entry(lang)));
             }
             if found.is_empty() {
                 Outcome::NoMatch
@@ -167,7 +171,9 @@ impl<'a> Lookup<'a> {
                 Outcome::Keywords
             }
         };
-        let test = catalog.test_in(&input.text).map(|test| test.name.as_str());
+        let test = catalog
+            .find_test_in(&input.text)
+            .map(|test| test.name.as_str());
         Self {
             catalog,
             outcome,

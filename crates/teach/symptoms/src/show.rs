@@ -7,16 +7,16 @@ use crate::{
     catalog::{Link, Symptom},
     demo::Demo,
     input::Input,
-    template::Fit,
+    template::Match,
 };
 
 /// Maximum characters shown of a pasted line, and of one gap in it.
-const LINE_MAX: usize = 240;
-const GAP_MAX: usize = 48;
+const MAX_LINE_CHARS: usize = 240;
+const MAX_GAP_CHARS: usize = 48;
 
 impl Symptom {
     /// The symptom as a catalog entry, illustrated by its sample line if it has one.
-    pub(crate) fn show_sample(&self, lang: Lang) -> Found {
+    pub(crate) fn to_catalog_entry(&self, lang: Lang) -> Found {
         let sample = Input::new(self.entry.get("sample"));
         Found {
             is_pasted: false,
@@ -25,14 +25,14 @@ impl Symptom {
     }
 
     /// The symptom with the line of `input` that it matched.
-    pub(crate) fn show(&self, input: &Input, fit: Option<&Fit>, lang: Lang) -> Found {
+    pub(crate) fn show(&self, input: &Input, matched: Option<&Match>, lang: Lang) -> Found {
         let text = |en, zh| self.entry.get(lang.pick(en, zh));
         Found {
             id: self.entry.name.to_owned(),
-            line: fit.map_or_else(Vec::new, |fit| pieces(input, fit)),
+            line: matched.map_or_else(Vec::new, |matched| highlight_line(input, matched)),
             is_pasted: true,
             seen_in: self.entry.get("seen").to_owned(),
-            meaning: fill(text("en", "zh"), input, fit),
+            meaning: substitute_gaps(text("en", "zh"), input, matched),
             ask: text("ask.en", "ask.zh").to_owned(),
             causes: self.links.iter().map(|link| link.show(lang)).collect(),
         }
@@ -79,32 +79,36 @@ impl Link {
 
 /// Substitutes the captured gaps into `text`, where `{1}` is the first gap. If the match captured
 /// nothing, the placeholder is removed.
-fn fill(text: &str, input: &Input, fit: Option<&Fit>) -> String {
+fn substitute_gaps(text: &str, input: &Input, matched: Option<&Match>) -> String {
     let mut text = text.to_owned();
-    for (nth, gap) in fit.iter().flat_map(|fit| &fit.gaps).enumerate() {
+    for (nth, gap) in matched.iter().flat_map(|matched| &matched.gaps).enumerate() {
         let shown = &input.text[gap.at.clone()];
         let shown = if gap.is_hex {
-            readable(shown)
+            decode_hex(shown)
         } else {
             shown.to_owned()
         };
-        let shown: String = shown.chars().take(GAP_MAX).collect();
+        let shown: String = shown.chars().take(MAX_GAP_CHARS).collect();
         text = text.replace(&format!("{{{}}}", nth + 1), &shown);
     }
-    match fit {
-        Some(fit) if fit.gaps.is_empty() => text.replace(" {1}", ""),
+    match matched {
+        Some(matched) if matched.gaps.is_empty() => text.replace(" {1}", ""),
         _ => text,
     }
 }
 
 /// Decodes a key or value that TinyKV printed in hexadecimal: `6b313030` becomes `k100`.
-fn readable(gap: &str) -> String {
+fn decode_hex(gap: &str) -> String {
     let is_hex = gap.len() >= 4 && gap.len().is_multiple_of(2);
     let digit = |at: usize| {
         gap.get(at..at + 2)
             .and_then(|two| u8::from_str_radix(two, 16).ok())
     };
-    let bytes: Option<Vec<u8>> = (0..gap.len()).step_by(2).take(GAP_MAX).map(digit).collect();
+    let bytes: Option<Vec<u8>> = (0..gap.len())
+        .step_by(2)
+        .take(MAX_GAP_CHARS)
+        .map(digit)
+        .collect();
     let is_text = |bytes: &Vec<u8>| bytes.iter().all(|byte| (b' '..=b'~').contains(byte));
     match bytes.filter(is_text) {
         Some(bytes) if is_hex => bytes.into_iter().map(char::from).collect(),
@@ -113,25 +117,25 @@ fn readable(gap: &str) -> String {
 }
 
 /// The matching line with its gaps marked. Long lines are shortened.
-fn pieces(input: &Input, fit: &Fit) -> Vec<Piece> {
-    let (begin, end) = input.line(fit.all.start);
+fn highlight_line(input: &Input, matched: &Match) -> Vec<Piece> {
+    let (begin, end) = input.line(matched.all.start);
     let mut pieces: Vec<Piece> = Vec::new();
-    let mut left = LINE_MAX;
+    let mut remaining = MAX_LINE_CHARS;
     let mut add = |is_marked, text: &str| {
-        let text: String = text.chars().take(left).collect();
-        left -= text.chars().count();
+        let text: String = text.chars().take(remaining).collect();
+        remaining -= text.chars().count();
         if !text.is_empty() {
             pieces.push(Piece { is_marked, text });
         }
     };
     // Truncate the text that precedes the match.
-    let before: Vec<char> = input.text[begin..fit.all.start].chars().collect();
-    let before: String = before[before.len().saturating_sub(LINE_MAX / 3)..]
+    let before: Vec<char> = input.text[begin..matched.all.start].chars().collect();
+    let before: String = before[before.len().saturating_sub(MAX_LINE_CHARS / 3)..]
         .iter()
         .collect();
     add(false, &before);
-    let mut at = fit.all.start;
-    for gap in &fit.gaps {
+    let mut at = matched.all.start;
+    for gap in &matched.gaps {
         add(false, &input.text[at..gap.at.start]);
         add(true, &input.text[gap.at.clone()]);
         at = gap.at.end;

@@ -39,7 +39,7 @@ pub(crate) struct Template {
 
 /// A match of a template.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Fit {
+pub(crate) struct Match {
     /// The range of the whole match.
     pub(crate) all: Range<usize>,
     /// The gaps other than `{*}`, in order.
@@ -58,28 +58,28 @@ pub(crate) struct Gap {
 impl Template {
     /// Parses a template. Returns `None` if any run has no literal text to search for.
     pub(crate) fn read(source: &str) -> Option<Self> {
-        let runs = source.split("{*}").map(str::trim).map(run);
+        let runs = source.split("{*}").map(str::trim).map(parse_run);
         let runs = runs.collect::<Option<Vec<Run>>>()?;
         Some(Self { runs })
     }
 
     /// The first match in `lower`.
-    pub(crate) fn find(&self, lower: &str) -> Option<Fit> {
+    pub(crate) fn find(&self, lower: &str) -> Option<Match> {
         let (first, others) = self.runs.split_first()?;
         let mut from = 0;
-        while let Some(mut fit) = first.find(lower, from, lower.len()) {
-            let end = lower[fit.all.end..].find('\n');
-            let end = end.map_or(lower.len(), |length| fit.all.end + length);
-            let fits = others.iter().all(|run| {
-                let Some(next) = run.find(lower, fit.all.end, end) else {
+        while let Some(mut matched) = first.find(lower, from, lower.len()) {
+            let end = lower[matched.all.end..].find('\n');
+            let end = end.map_or(lower.len(), |length| matched.all.end + length);
+            let matches = others.iter().all(|run| {
+                let Some(next) = run.find(lower, matched.all.end, end) else {
                     return false;
                 };
-                fit.all.end = next.all.end;
-                fit.gaps.extend(next.gaps);
+                matched.all.end = next.all.end;
+                matched.gaps.extend(next.gaps);
                 true
             });
-            if fits {
-                return Some(fit);
+            if matches {
+                return Some(matched);
             }
             // If a run is missing after this position, it is missing after all later ones in the
             // line.
@@ -89,7 +89,7 @@ impl Template {
     }
 }
 
-fn run(source: &str) -> Option<Run> {
+fn parse_run(source: &str) -> Option<Run> {
     let mut run = Run::default();
     let mut left = source;
     if let Some(rest) = left.strip_prefix("{n}") {
@@ -121,19 +121,19 @@ fn run(source: &str) -> Option<Run> {
 
 impl Run {
     /// The first match of the run between `from` and `end`.
-    fn find(&self, lower: &str, from: usize, end: usize) -> Option<Fit> {
+    fn find(&self, lower: &str, from: usize, end: usize) -> Option<Match> {
         let mut at = from;
         loop {
             let begin = at + lower.get(at..end)?.find(&self.text)?;
-            if let Some(fit) = self.fit(lower, from, begin, end) {
-                return Some(fit);
+            if let Some(matched) = self.match_at(lower, from, begin, end) {
+                return Some(matched);
             }
             at = begin + self.text.len();
         }
     }
 
     /// The match of the run if its text starts at `begin`.
-    fn fit(&self, lower: &str, from: usize, begin: usize, end: usize) -> Option<Fit> {
+    fn match_at(&self, lower: &str, from: usize, begin: usize, end: usize) -> Option<Match> {
         let mut all = begin..begin + self.text.len();
         let mut gaps = Vec::new();
         if self.after_number {
@@ -152,12 +152,13 @@ impl Run {
                 Part::Text(text) => left.starts_with(text).then_some(text.len()),
                 Part::Number => {
                     let sign = usize::from(left.starts_with('-'));
-                    let digits = count(&left[sign..], |byte| byte.is_ascii_digit());
+                    let digits = count_leading(&left[sign..], |byte| byte.is_ascii_digit());
                     (digits > 0).then_some(sign + digits)
                 }
-                Part::Hex => Some(count(left, |byte| byte.is_ascii_hexdigit())),
+                Part::Hex => Some(count_leading(left, |byte| byte.is_ascii_hexdigit())),
                 Part::Word => {
-                    let length = count(left, |byte| byte.is_ascii_alphanumeric() || byte == b'_');
+                    let length =
+                        count_leading(left, |byte| byte.is_ascii_alphanumeric() || byte == b'_');
                     (length > 0).then_some(length)
                 }
             }?;
@@ -168,22 +169,25 @@ impl Run {
             }
             all.end += length;
         }
-        Some(Fit { all, gaps })
+        Some(Match { all, gaps })
     }
 }
 
-fn count(text: &str, fits: impl Fn(u8) -> bool) -> usize {
-    text.bytes().take_while(|byte| fits(*byte)).count()
+fn count_leading(text: &str, matches: impl Fn(u8) -> bool) -> usize {
+    text.bytes().take_while(|byte| matches(*byte)).count()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn gaps(template: &str, text: &str) -> Option<Vec<String>> {
-        let fit = Template::read(template).expect("it has text").find(text)?;
+    fn captures(template: &str, text: &str) -> Option<Vec<String>> {
+        let matched = Template::read(template)
+            .expect("invalid template")
+            .find(text)?;
         Some(
-            fit.gaps
+            matched
+                .gaps
                 .into_iter()
                 .map(|gap| text[gap.at].to_owned())
                 .collect(),
@@ -195,27 +199,27 @@ mod tests {
         let index = "lastIndex {n} < appliedIndex {n}";
         let some = |all: &[&str]| Some(all.iter().map(ToString::to_string).collect());
         assert_eq!(
-            gaps(index, "x lastindex 9 < appliedindex 26."),
+            captures(index, "x lastindex 9 < appliedindex 26."),
             some(&["9", "26"])
         );
         assert_eq!(
-            gaps("{n} committed but", "a 12 committed but"),
+            captures("{n} committed but", "a 12 committed but"),
             some(&["12"])
         );
         assert_eq!(
-            gaps("gen_{n}_{w}.sst", "/gen_1_default.sst.tmp"),
+            captures("gen_{n}_{w}.sst", "/gen_1_default.sst.tmp"),
             some(&["1", "default"])
         );
-        assert_eq!(gaps("state = {n}", "state = -1"), some(&["-1"]));
-        assert_eq!(gaps(index, "lastindex a < appliedindex 26"), None);
-        assert_eq!(gaps("{n} committed but", " committed but"), None);
+        assert_eq!(captures("state = {n}", "state = -1"), some(&["-1"]));
+        assert_eq!(captures(index, "lastindex a < appliedindex 26"), None);
+        assert_eq!(captures("{n} committed but", " committed but"), None);
     }
 
     #[test]
     fn wildcard_does_not_cross_lines() {
-        assert!(gaps("msgs = {*}, want", "msgs = 1\nmsgs = 2, want 3").is_some());
-        assert!(gaps("msgs = {*}, want", "msgs = 1\n, want 3").is_none());
-        assert!(gaps("a{n}b{*}c", "a1 a2b a3 c").is_some());
+        assert!(captures("msgs = {*}, want", "msgs = 1\nmsgs = 2, want 3").is_some());
+        assert!(captures("msgs = {*}, want", "msgs = 1\n, want 3").is_none());
+        assert!(captures("a{n}b{*}c", "a1 a2b a3 c").is_some());
     }
 
     #[test]

@@ -20,7 +20,7 @@ fn question(text: &str, course: Option<Course>) -> Question {
     }
 }
 
-fn ask(text: &str, course: Option<Course>) -> Answer {
+fn lookup(text: &str, course: Option<Course>) -> Answer {
     LIBRARY.answer(&question(text, course))
 }
 
@@ -33,7 +33,7 @@ fn catalog(course: Course, lang: Lang) -> Vec<Found> {
         .found
 }
 
-fn ids(answer: &Answer) -> Vec<&str> {
+fn symptom_ids(answer: &Answer) -> Vec<&str> {
     answer.found.iter().map(|found| found.id.as_str()).collect()
 }
 
@@ -118,30 +118,30 @@ fn error_line_identifies_its_course() {
             "need-snapshot",
         ),
     ] {
-        let answer = ask(text, None);
+        let answer = lookup(text, None);
         assert_eq!(
             (answer.course, answer.outcome),
             (Some(course), Outcome::Match),
             "{text}"
         );
-        assert_eq!(ids(&answer), [symptom]);
+        assert_eq!(symptom_ids(&answer), [symptom]);
         assert!(!answer.found[0].meaning.contains('{'), "{text}");
     }
 }
 
 #[test]
 fn shared_panic_needs_a_course() {
-    let answer = ask(NIL_POINTER, None);
+    let answer = lookup(NIL_POINTER, None);
     assert_eq!((answer.course, answer.found.len()), (None, 0));
     assert_eq!(answer.other_courses, [Course::TinyKv, Course::Mit]);
     for (test, course) in [
         ("TestBasic2B", Course::TinyKv),
         ("TestBackup3B", Course::Mit),
     ] {
-        let selected = ask(NIL_POINTER, Some(course));
-        assert_eq!(ids(&selected), ["nil-pointer"]);
+        let selected = lookup(NIL_POINTER, Some(course));
+        assert_eq!(symptom_ids(&selected), ["nil-pointer"]);
         assert_eq!(
-            ask(&format!("=== RUN   {test}\n{NIL_POINTER}"), None),
+            lookup(&format!("=== RUN   {test}\n{NIL_POINTER}"), None),
             selected
         );
     }
@@ -149,7 +149,7 @@ fn shared_panic_needs_a_course() {
 
 #[test]
 fn line_of_another_course_is_not_a_match() {
-    let answer = ask(
+    let answer = lookup(
         "config.go:545: one(101) failed to reach agreement",
         Some(Course::TinyKv),
     );
@@ -160,7 +160,7 @@ fn line_of_another_course_is_not_a_match() {
 
 #[test]
 fn surrounding_text_does_not_change_the_checklist() {
-    let causes = |text: &str| ask(text, None).found.remove(0).causes;
+    let causes = |text: &str| lookup(text, None).found.remove(0).causes;
     let plain = causes("panic: request timeout");
     for text in [
         "=== RUN   TestTransferLeader3B\npanic: request timeout",
@@ -182,7 +182,7 @@ fn prose_and_unrelated_output_do_not_match() {
         "panic: runtime error: integer divide by zero",
         "no_such_bug",
     ] {
-        let answer = ask(text, None);
+        let answer = lookup(text, None);
         assert_eq!(
             (answer.outcome, answer.found.len()),
             (Outcome::NoMatch, 0),
@@ -190,7 +190,7 @@ fn prose_and_unrelated_output_do_not_match() {
         );
         assert_eq!(answer.other_courses, [], "{text}");
     }
-    assert_eq!(ask(" \n ", None).outcome, Outcome::Empty);
+    assert_eq!(lookup(" \n ", None).outcome, Outcome::Empty);
 }
 
 #[test]
@@ -201,9 +201,9 @@ fn keywords_filter_the_catalog() {
         ("removed peer comes back", "removed-peer-returns"),
         ("被移除的 peer 又回来了", "removed-peer-returns"),
     ] {
-        let answer = ask(text, None);
+        let answer = lookup(text, None);
         assert_eq!(
-            (answer.outcome, ids(&answer)),
+            (answer.outcome, symptom_ids(&answer)),
             (Outcome::Keywords, vec![symptom]),
             "{text}"
         );
@@ -213,14 +213,14 @@ fn keywords_filter_the_catalog() {
 #[test]
 fn failing_test_filters_the_catalog() {
     let output = "--- PASS: TestRejoin3B (4s)\n--- FAIL: TestRPCBytes3B (1s)\n=== RUN TestCount3B";
-    let answer = ask(output, None);
+    let answer = lookup(output, None);
     assert_eq!(
         (answer.course, answer.outcome),
         (Some(Course::Mit), Outcome::NoMatch)
     );
     assert_eq!(answer.test, "TestRPCBytes2B");
-    assert!(ids(&answer).contains(&"too-many-bytes"));
-    assert!(!ids(&answer).contains(&"element-twice"));
+    assert!(symptom_ids(&answer).contains(&"too-many-bytes"));
+    assert!(!symptom_ids(&answer).contains(&"element-twice"));
     let test = Some(String::new());
     let all = LIBRARY.answer(&Question {
         test,
@@ -232,7 +232,7 @@ fn failing_test_filters_the_catalog() {
 #[test]
 fn every_listed_test_can_be_selected() {
     for course in Course::ALL {
-        for name in ask("", Some(course))
+        for name in lookup("", Some(course))
             .tests
             .into_iter()
             .flat_map(|group| group.tests)
@@ -243,7 +243,7 @@ fn every_listed_test_can_be_selected() {
                 ..question("", Some(course))
             });
             assert_eq!(answer.test, name);
-            assert_eq!(ask(&name, None).course, Some(course), "{name}");
+            assert_eq!(lookup(&name, None).course, Some(course), "{name}");
         }
     }
 }
@@ -251,7 +251,7 @@ fn every_listed_test_can_be_selected() {
 #[test]
 fn every_demo_is_found_by_its_bug_name() {
     for bug in LIBRARY.demos() {
-        let answer = ask(bug, None);
+        let answer = lookup(bug, None);
         let causes = answer.found.iter().flat_map(|found| &found.causes);
         let demos: Vec<_> = causes.map(|cause| cause.demo.as_ref()).collect();
         assert_eq!(demos, [LIBRARY.demo(bug)], "{bug}");
@@ -264,8 +264,8 @@ fn fatal_line_comes_first_in_colored_output() {
          [region 1] 2 handle raft message error raft: cannot step as peer not found\r\n\
          \u{1b}[31mpanic:\u{1b}[0m  find no  region for 6b313030\r\n\
          goroutine 1 [running]:\r\n\tmain.go:12 +0x1d\r\n";
-    let answer = ask(output, None);
-    assert_eq!(ids(&answer), ["no-region", "peer-not-found"]);
+    let answer = lookup(output, None);
+    assert_eq!(symptom_ids(&answer), ["no-region", "peer-not-found"]);
     let found = &answer.found[0];
     assert!(found.meaning.contains("k100"), "{}", found.meaning);
     let line: String = found.line.iter().map(|piece| piece.text.as_str()).collect();
@@ -277,7 +277,11 @@ fn fatal_line_comes_first_in_colored_output() {
 fn megabytes_of_near_misses_are_scanned() {
     for line in ["msgs = ", "key lastIndex 1 < \n", "Test", "Test ", "1"] {
         let text = line.repeat(3_000_000 / line.len()) + "\npanic: request timeout";
-        assert_eq!(ids(&ask(&text, None)), ["request-timeout"], "{line}");
+        assert_eq!(
+            symptom_ids(&lookup(&text, None)),
+            ["request-timeout"],
+            "{line}"
+        );
     }
 }
 
@@ -290,7 +294,7 @@ proptest! {
 
     #[test]
     fn error_line_is_found_in_any_text(before in any::<String>(), after in any::<String>()) {
-        let answer = ask(&format!("{before}\npanic: find no region for 6b31{after}"), None);
-        prop_assert!(ids(&answer).contains(&"no-region"));
+        let answer = lookup(&format!("{before}\npanic: find no region for 6b31{after}"), None);
+        prop_assert!(symptom_ids(&answer).contains(&"no-region"));
     }
 }

@@ -46,7 +46,7 @@ fn on_message(
             }];
         }
         (Some(player), ToLesson::Press(press)) => player.press(press),
-        (player, ToLesson::Heard(bytes)) => {
+        (player, ToLesson::Conductor(bytes)) => {
             let message = match decode(&bytes) {
                 Ok(message) => message,
                 Err(error) => return vec![FromLesson::Refused(error.to_string())],
@@ -55,14 +55,14 @@ fn on_message(
             let player = player.as_mut();
             player.map_or_else(Vec::new, |player| player.on_message(&message))
         }
-        (_, ToLesson::Line { ask, line }) => return requests.line(ask, line),
-        (_, ToLesson::Goal(text)) => return requests.goal(&text),
+        (_, ToLesson::Line { id, line }) => return requests.submit_line(id, line),
+        (_, ToLesson::Goal(text)) => return requests.set_goal(&text),
         (None, ToLesson::Press(_)) => Vec::new(),
     };
     let answer = |reaction| match reaction {
         Reaction::Show(view) => FromLesson::Show(view),
-        Reaction::Refuse(reason) => FromLesson::Refused(reason),
-        Reaction::Tell(message) => FromLesson::Tell(encode(&message)),
+        Reaction::Fail(reason) => FromLesson::Refused(reason),
+        Reaction::Send(message) => FromLesson::Conductor(encode(&message)),
     };
     answers.extend(reactions.into_iter().map(answer));
     answers

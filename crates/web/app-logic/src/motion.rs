@@ -9,7 +9,7 @@ use std::rc::Rc;
 use types::sorted::SortedMap;
 
 use types::{
-    event::MadeBy,
+    event::OutputId,
     frame::{Frame, MessageFrame, StoreFrame},
     id::StoreId,
     time::VirtualTime,
@@ -21,9 +21,9 @@ pub const PLAY_MS: f64 = 185.0;
 /// A message that travels for less than this, in real milliseconds, is shown as a flash.
 const FLASH_MS: u64 = 100;
 /// With more messages than this at once, each is shown as a flash.
-const DOTS_MAX: usize = 40;
+const MAX_DOTS: usize = 40;
 /// Above this speed, in thousandths, each message is shown as a flash.
-const DOTS_SPEED: u32 = 4_000;
+const MAX_DOT_SPEED: u32 = 4_000;
 
 /// An interval of virtual time that is played at constant speed.
 #[derive(Debug, Clone, Copy, PartialEq, Default)]
@@ -44,12 +44,12 @@ impl Play {
     }
 
     /// The virtual time after `ms` real milliseconds.
-    fn after(&self, ms: f64) -> VirtualTime {
+    fn time_after(&self, ms: f64) -> VirtualTime {
         if ms >= self.ms {
             return self.to;
         }
-        let whole = self.to.since(self.from) as f64;
-        self.from.plus((whole * ms.max(0.0) / self.ms) as u64)
+        let total = self.to.since(self.from) as f64;
+        self.from.plus((total * ms.max(0.0) / self.ms) as u64)
     }
 }
 
@@ -66,20 +66,20 @@ pub struct Flight {
 
 impl Flight {
     /// All messages in a frame, in flight, arrived or lost.
-    pub fn told(frame: &Frame) -> impl Iterator<Item = Self> {
+    pub fn all_in(frame: &Frame) -> impl Iterator<Item = Self> {
         let flight = |message: &MessageFrame, end, is_lost| Self {
             message: message.clone(),
             end,
             is_lost,
         };
         let arrived = frame.arrived.iter();
-        let arrived = arrived.map(move |one| flight(one, Some(one.due), false));
+        let arrived = arrived.map(move |item| flight(item, Some(item.due), false));
         let lost = frame.lost.iter();
-        let lost = lost.map(move |one| flight(&one.message, Some(one.at), true));
+        let lost = lost.map(move |item| flight(&item.message, Some(item.at), true));
         let flying = frame
             .messages
             .iter()
-            .map(move |one| flight(one, None, false));
+            .map(move |item| flight(item, None, false));
         arrived.chain(lost).chain(flying)
     }
 }
@@ -92,7 +92,7 @@ pub struct Motion {
     /// The election timers of the previous frame.
     timers: SortedMap<StoreId, Timer>,
     play: Play,
-    began_ms: f64,
+    started_ms: f64,
 }
 
 /// When an election timer started and when it is due.
@@ -100,12 +100,12 @@ type Timer = (VirtualTime, VirtualTime);
 
 impl Motion {
     /// Starts playing the next frame at real time `real_ms`.
-    pub fn take(&mut self, frame: Rc<Frame>, real_ms: f64) {
+    pub fn push_frame(&mut self, frame: Rc<Frame>, real_ms: f64) {
         let last = self.newest.take();
-        let went_on = last
+        let is_continuation = last
             .as_ref()
             .is_some_and(|last| last.now <= frame.now && last.event <= frame.event);
-        let from = if went_on {
+        let from = if is_continuation {
             self.play(real_ms).from
         } else {
             self.flights.clear();
@@ -114,16 +114,17 @@ impl Motion {
         // Messages of the last frame that ended after `from` are still drawn.
         self.flights
             .retain(|_, flight| flight.end.is_some_and(|end| end > from));
-        let seen = Flight::told(&frame).filter(|flight| flight.end.is_none_or(|end| end > from));
+        let visible =
+            Flight::all_in(&frame).filter(|flight| flight.end.is_none_or(|end| end > from));
         self.flights
-            .extend(seen.map(|flight| (key(&flight.message), flight)));
+            .extend(visible.map(|flight| (key(&flight.message), flight)));
         let timers = last.iter().flat_map(|last| &last.stores);
         self.timers = timers
             .filter_map(|store| Some((store.id, store.timer?)))
             .collect();
         let (to, ms) = (frame.now, PLAY_MS);
         self.play = Play { from, to, ms };
-        self.began_ms = real_ms;
+        self.started_ms = real_ms;
         self.newest = Some(frame);
     }
 
@@ -141,26 +142,26 @@ impl Motion {
     #[must_use]
     pub fn play(&self, real_ms: f64) -> Play {
         // `clamp` would pull in its panic message, and with it the float formatting code.
-        let passed = (real_ms - self.began_ms).max(0.0).min(self.play.ms);
+        let elapsed = (real_ms - self.started_ms).max(0.0).min(self.play.ms);
         Play {
-            from: self.play.after(passed),
+            from: self.play.time_after(elapsed),
             to: self.play.to,
-            ms: self.play.ms - passed,
+            ms: self.play.ms - elapsed,
         }
     }
 
     /// The messages drawn as dots during `play`, ordered by id.
     pub fn dots(&self, play: Play) -> impl Iterator<Item = &Flight> {
-        let seen = move |flight: &&Flight| flight.end.is_none_or(|end| end > play.from);
+        let visible = move |flight: &&Flight| flight.end.is_none_or(|end| end > play.from);
         let is_dot = |flight: &&Flight| !self.is_flash(&flight.message);
-        self.flights.values().filter(seen).filter(is_dot)
+        self.flights.values().filter(visible).filter(is_dot)
     }
 
     /// The messages drawn as flashes and sent after `since`, ordered by id. Lost messages have
     /// their own mark.
     pub fn flashes(&self, since: VirtualTime) -> impl Iterator<Item = &MessageFrame> {
-        let come = self.flights.values().filter(|flight| !flight.is_lost);
-        let messages = come.map(|flight| &flight.message);
+        let delivered = self.flights.values().filter(|flight| !flight.is_lost);
+        let messages = delivered.map(|flight| &flight.message);
         let is_new = move |message: &&MessageFrame| message.sent > since;
         messages
             .filter(is_new)
@@ -173,10 +174,10 @@ impl Motion {
         let Some(pace) = pace.filter(|pace| pace.running) else {
             return false;
         };
-        let speed = pace.asked_permille.max(1);
-        let takes = message.due.since(message.sent) / u64::from(speed);
-        let crowd = speed > DOTS_SPEED || self.flights.len() > DOTS_MAX;
-        crowd || (takes < FLASH_MS && message.held.is_none())
+        let speed = pace.requested_permille.max(1);
+        let travel_ms = message.due.since(message.sent) / u64::from(speed);
+        let is_crowded = speed > MAX_DOT_SPEED || self.flights.len() > MAX_DOTS;
+        is_crowded || (travel_ms < FLASH_MS && message.held.is_none())
     }
 
     /// Keyframes for a store's election timer during `play`, as `(fraction of play, fraction of
@@ -186,28 +187,28 @@ impl Motion {
         let Some((started, due)) = store.timer else {
             return Vec::new();
         };
-        let mut turns = Vec::new();
+        let mut keyframes = Vec::new();
         if started > play.from {
             let reset = play.share(started);
-            let gone = |at| {
+            let elapsed = |at| {
                 let (started, due) = self.timers.get(&store.id)?;
                 Some(share(*started, *due, at))
             };
-            turns.extend([(0.0, gone(play.from)), (reset, gone(started))]);
+            keyframes.extend([(0.0, elapsed(play.from)), (reset, elapsed(started))]);
         }
-        let mut turns: Vec<(f64, f64)> = turns
+        let mut keyframes: Vec<(f64, f64)> = keyframes
             .into_iter()
-            .map(|(at, gone)| (at, gone.unwrap_or_default()))
+            .map(|(at, elapsed)| (at, elapsed.unwrap_or_default()))
             .collect();
-        let begins = started.max(play.from);
-        turns.push((play.share(begins), share(started, due, begins)));
-        turns.push((1.0, share(started, due, play.to)));
-        turns
+        let start = started.max(play.from);
+        keyframes.push((play.share(start), share(started, due, start)));
+        keyframes.push((1.0, share(started, due, play.to)));
+        keyframes
     }
 }
 
 /// Identifies a message in flight. The flag is true for the second copy of a duplicated message.
-pub type MessageKey = (MadeBy, bool);
+pub type MessageKey = (OutputId, bool);
 
 /// The key of a message.
 #[must_use]
@@ -225,13 +226,13 @@ pub fn progress(message: &MessageFrame, shown: VirtualTime) -> f64 {
 /// Where `shown` lies between two instants, 0 to 1.
 #[must_use]
 pub fn share(from: VirtualTime, to: VirtualTime, shown: VirtualTime) -> f64 {
-    let whole = to.since(from).max(1) as f64;
-    (shown.since(from) as f64 / whole).clamp(0.0, 1.0)
+    let total = to.since(from).max(1) as f64;
+    (shown.since(from) as f64 / total).clamp(0.0, 1.0)
 }
 
 /// The nearest of the three positions that messages have when the user prefers reduced motion.
 #[must_use]
-pub fn rest(progress: f64) -> f64 {
+pub fn snap_progress(progress: f64) -> f64 {
     match progress {
         p if p < 1.0 / 3.0 => 0.15,
         p if p < 2.0 / 3.0 => 0.5,
@@ -241,28 +242,28 @@ pub fn rest(progress: f64) -> f64 {
 
 #[cfg(test)]
 mod tests {
-    use types::frame::{Held, Holder, LossReason, LostMessage};
+    use types::frame::{Held, HoldReason, LossReason, LostMessage};
 
     use super::*;
     use crate::state::tests::{frame, message};
 
-    fn seen(motion: &Motion, real_ms: f64) -> Vec<MessageFrame> {
+    fn visible_dots(motion: &Motion, real_ms: f64) -> Vec<MessageFrame> {
         let dots = motion.dots(motion.play(real_ms));
         dots.map(|flight| flight.message.clone()).collect()
     }
 
     /// A frame at a hundredth of real speed, at which messages are dots.
-    fn slow(now: u64) -> Frame {
+    fn slow_frame(now: u64) -> Frame {
         let mut frame = frame(now);
-        frame.pace.asked_permille = 10;
+        frame.pace.requested_permille = 10;
         frame
     }
 
     #[test]
     fn playback_stops_at_latest_frame() {
         let mut motion = Motion::default();
-        motion.take(Rc::new(frame(1_000_000)), 0.0);
-        motion.take(Rc::new(frame(1_100_000)), 100.0);
+        motion.push_frame(Rc::new(frame(1_000_000)), 0.0);
+        motion.push_frame(Rc::new(frame(1_100_000)), 100.0);
         let play = motion.play(5_000.0);
         assert_eq!((play.from.get(), play.to.get()), (1_100_000, 1_100_000));
     }
@@ -270,12 +271,12 @@ mod tests {
     #[test]
     fn playback_advances_linearly() {
         let mut motion = Motion::default();
-        motion.take(Rc::new(frame(1_000_000)), 0.0);
-        motion.take(Rc::new(frame(1_185_000)), 1_000.0);
+        motion.push_frame(Rc::new(frame(1_000_000)), 0.0);
+        motion.push_frame(Rc::new(frame(1_185_000)), 1_000.0);
         assert_eq!(motion.play(1_030.0).from.get(), 1_030_000);
         assert_eq!(motion.play(1_184.0).from.get(), 1_184_000);
         // A frame that arrives early is played from the instant that is shown.
-        motion.take(Rc::new(frame(1_285_000)), 1_100.0);
+        motion.push_frame(Rc::new(frame(1_285_000)), 1_100.0);
         assert_eq!(motion.play(1_100.0).from.get(), 1_100_000);
         assert_eq!(motion.play(1_137.0).from.get(), 1_137_000);
     }
@@ -285,27 +286,31 @@ mod tests {
         let mut motion = Motion::default();
         let mut first = frame(1_000_000);
         first.messages = vec![message(1, 990_000, 1_010_000)];
-        motion.take(Rc::new(first), 0.0);
+        motion.push_frame(Rc::new(first), 0.0);
         let mut second = frame(1_020_000);
         second.arrived = vec![message(1, 990_000, 1_010_000)];
         second.messages = vec![message(2, 1_015_000, 1_030_000)];
         second.pace.running = false;
-        motion.take(Rc::new(second.clone()), 100.0);
-        assert_eq!(seen(&motion, 100.0).len(), 2, "the first one arrives yet");
-        assert_eq!(seen(&motion, 100.0 + PLAY_MS), second.messages);
+        motion.push_frame(Rc::new(second.clone()), 100.0);
+        assert_eq!(
+            visible_dots(&motion, 100.0).len(),
+            2,
+            "first message is still in flight"
+        );
+        assert_eq!(visible_dots(&motion, 100.0 + PLAY_MS), second.messages);
     }
 
     #[test]
     fn message_between_frames_is_shown() {
         let mut motion = Motion::default();
-        motion.take(Rc::new(slow(1_000_000)), 0.0);
-        let mut next = slow(1_010_000);
+        motion.push_frame(Rc::new(slow_frame(1_000_000)), 0.0);
+        let mut next = slow_frame(1_010_000);
         next.arrived = vec![message(1, 1_002_000, 1_008_000)];
-        motion.take(Rc::new(next.clone()), 100.0);
-        assert_eq!(seen(&motion, 100.0), next.arrived);
-        next.pace.asked_permille = 1_000;
-        motion.take(Rc::new(next), 100.0);
-        assert_eq!(seen(&motion, 100.0), []);
+        motion.push_frame(Rc::new(next.clone()), 100.0);
+        assert_eq!(visible_dots(&motion, 100.0), next.arrived);
+        next.pace.requested_permille = 1_000;
+        motion.push_frame(Rc::new(next), 100.0);
+        assert_eq!(visible_dots(&motion, 100.0), []);
         assert_eq!(motion.flashes(VirtualTime::new(1_001_000)).count(), 1);
         assert_eq!(motion.flashes(VirtualTime::new(1_002_000)).count(), 0);
     }
@@ -313,18 +318,18 @@ mod tests {
     #[test]
     fn lost_message_travels_until_lost_and_never_flashes() {
         let mut motion = Motion::default();
-        motion.take(Rc::new(slow(1_000_000)), 0.0);
-        let mut next = slow(1_010_000);
+        motion.push_frame(Rc::new(slow_frame(1_000_000)), 0.0);
+        let mut next = slow_frame(1_010_000);
         next.lost = vec![LostMessage {
             message: message(1, 1_002_000, 1_008_000),
             at: VirtualTime::new(1_005_000),
-            reason: LossReason::Chance,
+            reason: LossReason::Random,
         }];
-        motion.take(Rc::new(next.clone()), 100.0);
-        assert_eq!(seen(&motion, 100.0).len(), 1);
-        assert_eq!(seen(&motion, 100.0 + 0.6 * PLAY_MS).len(), 0);
-        next.pace.asked_permille = 1_000;
-        motion.take(Rc::new(next), 100.0);
+        motion.push_frame(Rc::new(next.clone()), 100.0);
+        assert_eq!(visible_dots(&motion, 100.0).len(), 1);
+        assert_eq!(visible_dots(&motion, 100.0 + 0.6 * PLAY_MS).len(), 0);
+        next.pace.requested_permille = 1_000;
+        motion.push_frame(Rc::new(next), 100.0);
         assert_eq!(motion.flashes(VirtualTime::ZERO).count(), 0);
     }
 
@@ -333,14 +338,18 @@ mod tests {
         let mut motion = Motion::default();
         let mut now = frame(1_200_000);
         let mut held = message(1, 990_000, 1_090_000);
-        let (since, by) = (VirtualTime::new(1_015_000), Holder::Hand);
+        let (since, by) = (VirtualTime::new(1_015_000), HoldReason::User);
         held.held = Some(Held { since, by });
         now.messages = vec![held.clone()];
-        motion.take(Rc::new(now), 0.0);
-        assert_eq!(seen(&motion, 0.0), [held.clone()]);
+        motion.push_frame(Rc::new(now), 0.0);
+        assert_eq!(visible_dots(&motion, 0.0), [held.clone()]);
         assert!((progress(&held, VirtualTime::new(1_200_000)) - 0.25).abs() < 1e-9);
-        motion.take(Rc::new(frame(1_201_000)), 100.0);
-        assert_eq!(seen(&motion, 100.0), [], "it was let go and arrived");
+        motion.push_frame(Rc::new(frame(1_201_000)), 100.0);
+        assert_eq!(
+            visible_dots(&motion, 100.0),
+            [],
+            "released message has arrived"
+        );
     }
 
     #[test]
@@ -349,12 +358,12 @@ mod tests {
         let timer = |started, due| Some((VirtualTime::new(started), VirtualTime::new(due)));
         let mut first = frame(1_000_000);
         first.stores[0].timer = timer(900_000, 1_400_000);
-        motion.take(Rc::new(first), 0.0);
+        motion.push_frame(Rc::new(first), 0.0);
         let mut next = frame(1_100_000);
         next.stores[0].timer = timer(1_050_000, 1_550_000);
         let store = next.stores[0].clone();
-        motion.take(Rc::new(next), 1_000.0);
-        let turns = motion.timer(&store, motion.play(1_000.0));
-        assert_eq!(turns, [(0.0, 0.2), (0.5, 0.3), (0.5, 0.0), (1.0, 0.1)]);
+        motion.push_frame(Rc::new(next), 1_000.0);
+        let keyframes = motion.timer(&store, motion.play(1_000.0));
+        assert_eq!(keyframes, [(0.0, 0.2), (0.5, 0.3), (0.5, 0.0), (1.0, 0.1)]);
     }
 }

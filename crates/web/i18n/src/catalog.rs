@@ -1,8 +1,8 @@
-//! The texts of a locale file in the syntax of Project Fluent.
+//! A minimal parser for Project Fluent locale files.
 //!
-//! Our files use variables and choices by number, and nothing else of Fluent. So a text is read
-//! when it is needed, in few lines. `fluent-bundle` would be a tenth of the page's program, and
-//! `fluent-syntax` alone delays each start. A test compares every text with the latter.
+//! Our files use only variables and numeric selectors, so messages are parsed lazily here.
+//! `fluent-bundle` would be a tenth of the page's binary, and even `fluent-syntax` slows startup.
+//! A test checks every message against `fluent-syntax`.
 
 use crate::Lang;
 
@@ -10,54 +10,54 @@ use crate::Lang;
 pub(super) struct Catalog {
     lang: Lang,
     file: String,
-    /// Where each message begins, in the order of their keys.
-    begins: Vec<usize>,
+    /// Byte offset of each message, sorted by key.
+    offsets: Vec<usize>,
 }
 
-/// A value for a text.
+/// The value of a message variable.
 pub(super) enum Value {
-    /// Inserted as it is.
+    /// Inserted verbatim.
     Text(String),
     /// A number that selects variants, and its formatted digits.
     Number(u64, String),
 }
 
 /// The key of the message at the start of `text`.
-fn key(text: &str) -> &str {
+fn leading_key(text: &str) -> &str {
     text.split(' ').next().unwrap_or_default()
 }
 
 impl Catalog {
     /// Reads the content of a locale file.
-    pub(super) fn read(lang: Lang, text: &str) -> Self {
-        let (mut begins, mut at) = (Vec::new(), 0);
+    pub(super) fn parse(lang: Lang, text: &str) -> Self {
+        let (mut offsets, mut at) = (Vec::new(), 0);
         for line in text.split_inclusive('\n') {
-            if line.starts_with(|sign: char| sign.is_ascii_lowercase()) {
-                let is_before = |other: &usize| key(&text[*other..]) < key(line);
-                begins.insert(begins.partition_point(is_before), at);
+            if line.starts_with(|ch: char| ch.is_ascii_lowercase()) {
+                let is_before = |other: &usize| leading_key(&text[*other..]) < leading_key(line);
+                offsets.insert(offsets.partition_point(is_before), at);
             }
             at += line.len();
         }
         Self {
             lang,
             file: text.to_owned(),
-            begins,
+            offsets,
         }
     }
 
     /// Adds the content of another locale file in the same language.
     pub(super) fn add(&mut self, text: &str) {
-        *self = Self::read(self.lang, &format!("{}{text}", self.file));
+        *self = Self::parse(self.lang, &format!("{}{text}", self.file));
     }
 
     /// The value and the attributes of a message, with `    .` between them.
-    fn message(&self, wanted: &str) -> Option<&str> {
-        let is_before = |begin: &usize| key(&self.file[*begin..]) < wanted;
-        let begin = *self.begins.get(self.begins.partition_point(is_before))?;
-        let text = &self.file[begin..];
-        let value = text.strip_prefix(wanted)?.strip_prefix(" =")?;
+    fn message(&self, name: &str) -> Option<&str> {
+        let is_before = |offset: &usize| leading_key(&self.file[*offset..]) < name;
+        let offset = *self.offsets.get(self.offsets.partition_point(is_before))?;
+        let text = &self.file[offset..];
+        let value = text.strip_prefix(name)?.strip_prefix(" =")?;
         let is_next =
-            |line: &str| line.starts_with(|sign: char| sign == '#' || sign.is_ascii_lowercase());
+            |line: &str| line.starts_with(|ch: char| ch == '#' || ch.is_ascii_lowercase());
         let mut lines = value.split_inclusive('\n');
         let first = lines.next()?.len();
         let rest = lines.take_while(|line| !is_next(line));
@@ -69,27 +69,28 @@ impl Catalog {
         self.message(key).is_some()
     }
 
-    /// The text for `key` with these values; absent if there is none.
+    /// Formats the message `key` with `values`. Returns `None` if it is not defined.
     pub(super) fn text(&self, key: &str, values: &[(&str, Value)]) -> Option<String> {
         let pattern = self.message(key)?.split("\n    .").next()?;
         let mut text = String::new();
-        self.write(&mut text, pattern.trim(), values);
+        self.write_pattern(&mut text, pattern.trim(), values);
         Some(text)
     }
 
-    /// The attribute `name` of the text for `key`; absent if it has none.
+    /// The attribute `name` of the message `key`, or `None` if it has none.
     pub(super) fn attribute(&self, key: &str, name: &str) -> Option<String> {
         let mut attributes = self.message(key)?.split("\n    .").skip(1);
-        let pattern = attributes.find_map(|one| one.strip_prefix(name)?.strip_prefix(" ="))?;
+        let pattern =
+            attributes.find_map(|attribute| attribute.strip_prefix(name)?.strip_prefix(" ="))?;
         Some(pattern.trim().to_owned())
     }
 
     /// Writes a pattern: text, `{ $variable }`, and `{ $count -> [one] text *[other] text }`.
-    fn write(&self, out: &mut String, mut pattern: &str, values: &[(&str, Value)]) {
+    fn write_pattern(&self, out: &mut String, mut pattern: &str, values: &[(&str, Value)]) {
         while let Some((text, rest)) = pattern.split_once('{') {
             out.push_str(text);
             let inside;
-            (inside, pattern) = rest.split_at(closing(rest));
+            (inside, pattern) = rest.split_at(find_closing_brace(rest));
             pattern = &pattern[1..];
             let (name, variants) = inside.split_once("->").unwrap_or((inside, ""));
             let name = name.trim().trim_start_matches('$');
@@ -99,23 +100,24 @@ impl Catalog {
                     out.push_str(text);
                 }
                 Some(Value::Number(count, _)) => {
-                    self.write(out, self.variant(variants, Some(*count)), values);
+                    self.write_pattern(out, self.select_variant(variants, Some(*count)), values);
                 }
-                _ => self.write(out, self.variant(variants, None), values),
+                _ => self.write_pattern(out, self.select_variant(variants, None), values),
             }
         }
         out.push_str(pattern);
     }
 
     /// The variant for a count. Each one begins on its own line, and the default has a star.
-    fn variant<'a>(&self, variants: &'a str, count: Option<u64>) -> &'a str {
+    fn select_variant<'a>(&self, variants: &'a str, count: Option<u64>) -> &'a str {
         let (mut default, mut rest) = ("", variants.trim_start());
-        while let Some((star, one)) = rest.split_once('[') {
-            let (key, after) = one.split_once(']').unwrap_or_default();
+        while let Some((star, tail)) = rest.split_once('[') {
+            let (key, after) = tail.split_once(']').unwrap_or_default();
             let text;
-            (text, rest) = after.split_at(end_of_variant(after));
-            let fits = |count| key == category(self.lang, count) || key == count.to_string();
-            if count.is_some_and(fits) {
+            (text, rest) = after.split_at(find_variant_end(after));
+            let is_match =
+                |count| key == plural_category(self.lang, count) || key == count.to_string();
+            if count.is_some_and(is_match) {
                 return text.trim();
             }
             if star.contains('*') {
@@ -126,19 +128,19 @@ impl Catalog {
     }
 }
 
-/// Where the brace closes that was opened before `text`.
-fn closing(text: &str) -> usize {
+/// The offset of the brace that closes the one opened just before `text`.
+fn find_closing_brace(text: &str) -> usize {
     let mut depth = 1;
-    let mut signs = text.bytes();
-    let end = signs.position(|sign| {
-        depth += i32::from(sign == b'{') - i32::from(sign == b'}');
+    let mut bytes = text.bytes();
+    let end = bytes.position(|byte| {
+        depth += i32::from(byte == b'{') - i32::from(byte == b'}');
         depth == 0
     });
-    end.expect("a test reads all our files")
+    end.expect("unclosed brace")
 }
 
-/// Where the next variant begins, outside of nested choices.
-fn end_of_variant(text: &str) -> usize {
+/// The offset of the next variant, skipping nested selectors.
+fn find_variant_end(text: &str) -> usize {
     let (mut depth, mut at) = (0, 0);
     for line in text.split_inclusive('\n') {
         if depth == 0 && at > 0 && line.trim_start().starts_with(['[', '*']) {
@@ -152,7 +154,7 @@ fn end_of_variant(text: &str) -> usize {
 }
 
 /// The plural category of a whole number, as Unicode defines it.
-const fn category(lang: Lang, count: u64) -> &'static str {
+const fn plural_category(lang: Lang, count: u64) -> &'static str {
     match (lang, count) {
         (Lang::En, 1) => "one",
         _ => "other",
@@ -183,31 +185,33 @@ named = { $store } leads, { $count ->
     }
 
     #[test]
-    fn values_and_plural_forms_are_filled_in() {
-        let catalog = Catalog::read(Lang::En, TEXT);
-        let say = |count| {
+    fn formats_variables_and_plurals() {
+        let catalog = Catalog::parse(Lang::En, TEXT);
+        let format = |count| {
             let values = [
                 ("store", Value::Text("S1".to_owned())),
                 ("count", number(count)),
             ];
-            catalog.text("named", &values).expect("there is a text")
+            catalog
+                .text("named", &values)
+                .expect("message should exist")
         };
-        assert_eq!(say(0), "S1 leads, nobody follows.");
-        assert_eq!(say(1), "S1 leads, one store follows S1.");
-        assert_eq!(say(12), "S1 leads, 12 stores follow.");
+        assert_eq!(format(0), "S1 leads, nobody follows.");
+        assert_eq!(format(1), "S1 leads, one store follows S1.");
+        assert_eq!(format(12), "S1 leads, 12 stores follow.");
         assert_eq!(catalog.attribute("named", "help").as_deref(), Some("Help"));
         assert_eq!(catalog.text("missing", &[]), None);
     }
 
     #[test]
     fn chinese_has_one_plural_form() {
-        let catalog = Catalog::read(Lang::Zh, TEXT);
-        let one = catalog.text("named", &[("count", number(1))]);
-        assert_eq!(one.as_deref(), Some(" leads, 1 stores follow."));
+        let catalog = Catalog::parse(Lang::Zh, TEXT);
+        let text = catalog.text("named", &[("count", number(1))]);
+        assert_eq!(text.as_deref(), Some(" leads, 1 stores follow."));
     }
 
-    /// The text as Fluent's own parser understands it.
-    fn filled(lang: Lang, pattern: &Pattern<&str>, count: u64) -> String {
+    /// Formats a pattern parsed by `fluent-syntax`, as the reference output.
+    fn format_reference(lang: Lang, pattern: &Pattern<&str>, count: u64) -> String {
         let mut text = String::new();
         for element in &pattern.elements {
             let expression = match element {
@@ -223,28 +227,28 @@ named = { $store } leads, { $count ->
                     variable
                 }
                 Expression::Select { selector, variants } => {
-                    let fits = |key: &VariantKey<&str>| match key {
+                    let is_match = |key: &VariantKey<&str>| match key {
                         VariantKey::NumberLiteral { value } => *value == count.to_string(),
-                        VariantKey::Identifier { name } => *name == category(lang, count),
+                        VariantKey::Identifier { name } => *name == plural_category(lang, count),
                     };
-                    let chosen = variants.iter().find(|variant| fits(&variant.key));
+                    let chosen = variants.iter().find(|variant| is_match(&variant.key));
                     let default = || variants.iter().find(|variant| variant.default);
                     let chosen = chosen.or_else(default).expect("a default");
-                    text.push_str(&filled(lang, &chosen.value, count));
+                    text.push_str(&format_reference(lang, &chosen.value, count));
                     selector
                 }
             };
             let is_variable = matches!(variable, InlineExpression::VariableReference { .. });
             assert!(
                 is_variable,
-                "our files use variables and choices only: {expression:?}"
+                "only variables and selectors are supported: {expression:?}"
             );
         }
         text
     }
 
     /// The names of all variables in a text.
-    fn variables(text: &str) -> Vec<&str> {
+    fn variable_names(text: &str) -> Vec<&str> {
         let named = text.split('$').skip(1);
         named
             .filter_map(|rest| rest.split([' ', '}']).next())
@@ -252,31 +256,33 @@ named = { $store } leads, { $count ->
     }
 
     #[test]
-    fn every_text_is_read_as_fluent_reads_it() {
+    fn all_messages_match_fluent_parser() {
         let directory = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../www/locales");
         for entry in std::fs::read_dir(directory).expect("the directory exists") {
             let path = entry.expect("a readable entry").path();
             let tag = path
                 .to_str()
                 .and_then(|path| path.rsplit(['.', '/']).nth(1));
-            let lang = tag.and_then(Lang::tagged).expect("a language tag");
+            let lang = tag.and_then(Lang::from_tag).expect("a language tag");
             let file = &*std::fs::read_to_string(&path).expect("a readable file");
-            let catalog = Catalog::read(lang, file);
-            let messages = parser::parse_runtime(file).expect("it is well-formed").body;
+            let catalog = Catalog::parse(lang, file);
+            let messages = parser::parse_runtime(file)
+                .expect("valid Fluent syntax")
+                .body;
             for message in messages {
                 let Entry::Message(message) = message else {
                     continue;
                 };
-                let (key, value) = (message.id.name, message.value.expect("it has a text"));
+                let (key, value) = (message.id.name, message.value.expect("message has a value"));
                 for count in [0, 1, 2, 5] {
-                    let names = variables(file);
+                    let names = variable_names(file);
                     let values = names.into_iter().map(|name| (name, number(count)));
                     let text = catalog.text(key, &values.collect::<Vec<_>>());
-                    assert_eq!(text, Some(filled(lang, &value, count)), "{key}");
+                    assert_eq!(text, Some(format_reference(lang, &value, count)), "{key}");
                 }
-                for one in message.attributes {
-                    let text = Some(filled(lang, &one.value, 0));
-                    assert_eq!(catalog.attribute(key, one.id.name), text, "{key}");
+                for attribute in message.attributes {
+                    let text = Some(format_reference(lang, &attribute.value, 0));
+                    assert_eq!(catalog.attribute(key, attribute.id.name), text, "{key}");
                 }
             }
         }

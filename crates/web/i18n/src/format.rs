@@ -1,33 +1,33 @@
 //! Formats bytes and times in the same way for all languages.
 
-/// At most this many bytes of a key or a value are shown. Megabytes of text would freeze the page.
-pub const SHOWN_MAX: usize = 512;
+/// Maximum bytes shown of a key or value. Megabytes of text would freeze the page.
+pub const MAX_SHOWN_BYTES: usize = 512;
 
-/// Bytes as text. Whatever is not printable UTF-8 is escaped, and long values are cut.
+/// Formats bytes for display. Escapes anything but printable UTF-8 and truncates long values.
 #[must_use]
-pub fn shown(bytes: &[u8]) -> String {
-    if bytes.len() <= SHOWN_MAX {
-        return escaped(bytes);
+pub fn display_bytes(bytes: &[u8]) -> String {
+    if bytes.len() <= MAX_SHOWN_BYTES {
+        return escape(bytes);
     }
-    let is_inside = |at: &usize| bytes[*at] & 0b1100_0000 == 0b1000_0000;
-    let end = (SHOWN_MAX - 3..=SHOWN_MAX).rfind(|at| !is_inside(at));
-    escaped(&bytes[..end.unwrap_or(SHOWN_MAX)]) + "…"
+    let is_continuation = |at: &usize| bytes[*at] & 0b1100_0000 == 0b1000_0000;
+    let end = (MAX_SHOWN_BYTES - 3..=MAX_SHOWN_BYTES).rfind(|at| !is_continuation(at));
+    escape(&bytes[..end.unwrap_or(MAX_SHOWN_BYTES)]) + "…"
 }
 
 /// Whether a character is invisible or changes the direction of text.
-const fn is_hidden(sign: char) -> bool {
-    matches!(sign, '\u{ad}' | '\u{200b}' | '\u{200e}'..='\u{200f}' | '\u{2028}'..='\u{202e}'
+const fn is_hidden(ch: char) -> bool {
+    matches!(ch, '\u{ad}' | '\u{200b}' | '\u{200e}'..='\u{200f}' | '\u{2028}'..='\u{202e}'
         | '\u{2060}'..='\u{206f}' | '\u{feff}')
 }
 
-fn escaped(bytes: &[u8]) -> String {
+fn escape(bytes: &[u8]) -> String {
     let mut text = String::new();
     for chunk in bytes.utf8_chunks() {
-        for sign in chunk.valid().chars() {
-            if sign.is_control() || is_hidden(sign) {
-                text.extend(sign.escape_default());
+        for ch in chunk.valid().chars() {
+            if ch.is_control() || is_hidden(ch) {
+                text.extend(ch.escape_default());
             } else {
-                text.push(sign);
+                text.push(ch);
             }
         }
         for byte in chunk.invalid() {
@@ -37,16 +37,16 @@ fn escaped(bytes: &[u8]) -> String {
     text
 }
 
-/// The two ends of a key range. An open start or end has a sign of its own.
+/// Formats the bounds of a key range. An unbounded start is `""` and an unbounded end is `∞`.
 #[must_use]
-pub fn ends(start: &[u8], end: &[u8]) -> (String, String) {
+pub fn display_bounds(start: &[u8], end: &[u8]) -> (String, String) {
     let start = match start {
         [] => "\"\"".to_owned(),
-        start => shown(start),
+        start => display_bytes(start),
     };
     let end = match end {
         [] => "∞".to_owned(),
-        end => shown(end),
+        end => display_bytes(end),
     };
     (start, end)
 }

@@ -36,7 +36,7 @@ impl Lang {
 
     /// The language of a tag such as `zh`, `zh-CN` or `en-GB`.
     #[must_use]
-    pub fn tagged(tag: &str) -> Option<Self> {
+    pub fn from_tag(tag: &str) -> Option<Self> {
         let matches = |lang: &Self| lang.code().eq_ignore_ascii_case(primary_subtag(tag));
         Self::ALL.into_iter().find(matches)
     }

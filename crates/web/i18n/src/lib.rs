@@ -12,6 +12,6 @@ mod message;
 
 pub use self::{
     lang::Lang,
-    locale::{Locale, grouped},
+    locale::{Locale, group_digits},
     message::{Arg, Message},
 };

@@ -17,10 +17,10 @@ pub struct Locale {
 impl Locale {
     /// Parses the content of a Fluent file.
     #[must_use]
-    pub fn read(lang: Lang, source: &str) -> Self {
+    pub fn parse(lang: Lang, source: &str) -> Self {
         Self {
             lang,
-            catalog: Catalog::read(lang, source),
+            catalog: Catalog::parse(lang, source),
         }
     }
 
@@ -44,18 +44,18 @@ impl Locale {
 
     /// Formats a message.
     #[must_use]
-    pub fn say(&self, message: &Message) -> String {
+    pub fn translate(&self, message: &Message) -> String {
         self.format(&message.key, &message.args)
     }
 
     /// Formats a value on its own.
     #[must_use]
-    pub fn show(&self, arg: &Arg) -> String {
+    pub fn format_arg(&self, arg: &Arg) -> String {
         match arg {
             Arg::Text(text) => text.clone(),
-            Arg::Count(count) => grouped(*count),
+            Arg::Count(count) => group_digits(*count),
             Arg::Number(number) => number.to_string(),
-            Arg::Message(message) => self.say(message),
+            Arg::Message(message) => self.translate(message),
         }
     }
 
@@ -73,8 +73,10 @@ impl Locale {
 
     fn format(&self, key: &str, args: &[(Cow<'static, str>, Arg)]) -> String {
         let value = |arg: &Arg| match arg {
-            Arg::Count(number) | Arg::Number(number) => Value::Number(*number, self.show(arg)),
-            Arg::Text(_) | Arg::Message(_) => Value::Text(self.show(arg)),
+            Arg::Count(number) | Arg::Number(number) => {
+                Value::Number(*number, self.format_arg(arg))
+            }
+            Arg::Text(_) | Arg::Message(_) => Value::Text(self.format_arg(arg)),
         };
         let values: Vec<_> = args
             .iter()
@@ -93,7 +95,7 @@ impl Locale {
 
 /// Formats a number with a thin space between thousands.
 #[must_use]
-pub fn grouped(number: u64) -> String {
+pub fn group_digits(number: u64) -> String {
     let digits = number.to_string();
     let mut text = String::new();
     for (at, digit) in digits.chars().enumerate() {

@@ -8,7 +8,9 @@ use types::codec;
 use wasm_bindgen::{JsCast, JsValue, closure::Closure};
 use web_sys::{Event, MessageEvent, Worker};
 
-use crate::{Error, consume, decode, log_refusal, message_of, post_bytes, server::accept_message};
+use crate::{
+    Error, consume, decode, error_message, log_post_error, post_bytes, server::accept_message,
+};
 
 thread_local! {
     /// Keeps a late error of a terminated worker from being reported as an error of its owner.
@@ -64,7 +66,7 @@ impl<Req: Serialize, Resp: DeserializeOwned> Client<Req, Resp> {
 
     /// Sends a value that cannot be encoded. The worker must use [`listen`](crate::listen).
     pub fn send_value(&self, value: &JsValue) {
-        log_refusal(self.connection.worker.post_message(value));
+        log_post_error(self.connection.worker.post_message(value));
     }
 }
 
@@ -88,7 +90,7 @@ impl Connection {
             // Otherwise the browser would also report it as an error of the owner.
             event.prevent_default();
             if accept_message() {
-                let message = message_of(&event);
+                let message = error_message(&event);
                 let message = message.unwrap_or_else(|| "worker.js could not be loaded".to_owned());
                 on_crash(Err(Error::Crashed(message)));
             }

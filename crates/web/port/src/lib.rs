@@ -25,7 +25,7 @@ pub use server::{Server, fail, listen, log, on_panic, post_value, real_us, scope
 pub use spawn::{role, script_url, spawn, spawn_child};
 
 /// Buffers up to this size are copied, in bytes. Transferring a small buffer takes twice as long.
-const COPIED_MAX: u32 = 16_384;
+const MAX_COPIED_BYTES: u32 = 16_384;
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
@@ -43,13 +43,13 @@ pub enum Error {
 /// A thrown value.
 impl From<JsValue> for Error {
     fn from(error: JsValue) -> Self {
-        let message = message_of(&error).or_else(|| error.as_string());
+        let message = error_message(&error).or_else(|| error.as_string());
         Self::Failed(message.unwrap_or_else(|| format!("{error:?}")))
     }
 }
 
 /// The `message` of an exception or of an `error` event, unless it is empty.
-fn message_of(error: &JsValue) -> Option<String> {
+fn error_message(error: &JsValue) -> Option<String> {
     let message = Reflect::get(error, &"message".into()).ok()?.as_string();
     message.filter(|message| !message.is_empty())
 }
@@ -71,19 +71,19 @@ fn consume<T: DeserializeOwned>(data: &JsValue) -> Result<T, Error> {
 /// Sends `bytes` with `post`, which is `postMessage` with a transfer list.
 fn post_bytes(bytes: &[u8], post: impl FnOnce(&JsValue, &JsValue) -> Result<(), JsValue>) {
     let buffer = Uint8Array::from(bytes).buffer();
-    let is_copied = buffer.byte_length() <= COPIED_MAX;
+    let is_copied = buffer.byte_length() <= MAX_COPIED_BYTES;
     let transfer = Array::new();
     if !is_copied {
         transfer.push(&buffer);
     }
-    log_refusal(post(&buffer, &transfer));
+    log_post_error(post(&buffer, &transfer));
     if is_copied {
         memory::free(&buffer);
     }
 }
 
 /// `postMessage` throws only for values that cannot be cloned, which is a bug in the caller.
-fn log_refusal(posted: Result<(), JsValue>) {
+fn log_post_error(posted: Result<(), JsValue>) {
     if let Err(error) = posted {
         log(&format!("postMessage failed: {}", Error::from(error)));
     }

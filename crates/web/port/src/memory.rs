@@ -1,13 +1,13 @@
-//! The browser's memory for messages. A browser frees it very late: it counts small objects, and
-//! not what belongs to them.
+//! Releases message buffers early. Browsers collect them late, because garbage collection is
+//! triggered by the size of the wrapper objects rather than of their backing memory.
 
 use std::cell::{Cell, RefCell};
 
 use js_sys::ArrayBuffer;
 use wasm_bindgen::{JsCast, JsValue, prelude::wasm_bindgen};
 
-/// Before a browser creates so large a buffer, in bytes, it collects garbage.
-const LARGE: u32 = 100 << 20;
+/// Allocating a buffer of this many bytes makes the browser collect garbage first.
+const GC_TRIGGER_BYTES: u32 = 100 << 20;
 
 #[wasm_bindgen]
 extern "C" {
@@ -15,7 +15,7 @@ extern "C" {
     #[wasm_bindgen(js_name = ArrayBuffer)]
     type Buffer;
 
-    /// Throws if there is no room for so many bytes.
+    /// Throws if the allocation fails.
     #[wasm_bindgen(constructor, catch, js_class = "ArrayBuffer")]
     fn new(length: u32) -> Result<Buffer, JsValue>;
 
@@ -24,32 +24,34 @@ extern "C" {
 }
 
 thread_local! {
-    static INTERVAL: Cell<Option<u32>> = const { Cell::new(None) };
-    static RECEIVED: Cell<u32> = const { Cell::new(0) };
-    static PRESSURE: RefCell<Option<Buffer>> = const { RefCell::new(None) };
+    static GC_INTERVAL: Cell<Option<u32>> = const { Cell::new(None) };
+    static RECEIVED_MESSAGES: Cell<u32> = const { Cell::new(0) };
+    static PRESSURE_BUFFER: RefCell<Option<Buffer>> = const { RefCell::new(None) };
 }
 
-/// Frees the memory of a buffer that nobody reads any more.
+/// Frees the memory of a buffer that is no longer used.
 pub fn free(buffer: &ArrayBuffer) {
     // Older browsers lack this function.
     let _ = buffer.unchecked_ref::<Buffer>().transfer(0);
 }
 
-/// From now on, triggers a garbage collection each time that so many messages have been received.
+/// Triggers a garbage collection after every `messages` received messages.
 pub fn collect_garbage_every(messages: u32) {
-    INTERVAL.set(Some(messages));
+    GC_INTERVAL.set(Some(messages));
 }
 
 /// A large buffer triggers the collection. It uses no memory, because it is never written. It is
 /// kept for a while, because browsers collect incrementally.
 pub(crate) fn count_message() {
-    let Some(every) = INTERVAL.get() else { return };
-    let received = RECEIVED.get() + 1;
-    RECEIVED.set(received % every);
-    if received == every {
-        PRESSURE.set(Buffer::new(LARGE).ok());
-    } else if received == every / 10
-        && let Some(buffer) = PRESSURE.take()
+    let Some(interval) = GC_INTERVAL.get() else {
+        return;
+    };
+    let received = RECEIVED_MESSAGES.get() + 1;
+    RECEIVED_MESSAGES.set(received % interval);
+    if received == interval {
+        PRESSURE_BUFFER.set(Buffer::new(GC_TRIGGER_BYTES).ok());
+    } else if received == interval / 10
+        && let Some(buffer) = PRESSURE_BUFFER.take()
     {
         free(buffer.unchecked_ref());
     }

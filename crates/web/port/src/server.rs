@@ -7,7 +7,7 @@ use types::codec;
 use wasm_bindgen::{JsCast, JsValue, closure::Closure};
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 
-use crate::{Error, consume, log_refusal, memory, post_bytes};
+use crate::{Error, consume, log_post_error, memory, post_bytes};
 
 thread_local! {
     static PANICKED: Cell<bool> = const { Cell::new(false) };
@@ -64,7 +64,7 @@ pub fn listen(mut on_data: impl FnMut(&JsValue) -> Result<(), Error> + 'static) 
 
 /// Sends a value that is not encoded, for an owner written in JavaScript.
 pub fn post_value(value: &JsValue) {
-    log_refusal(scope().post_message(value));
+    log_post_error(scope().post_message(value));
 }
 
 /// Reports a failure of this worker. Its client receives [`Error::Failed`].

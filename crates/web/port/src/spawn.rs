@@ -17,9 +17,11 @@ use crate::{Error, scope};
 /// If the browser allows no worker.
 pub fn spawn(role: &str, script: &str) -> Result<Worker, Error> {
     let is_opaque = Reflect::get(&js_sys::global(), &"origin".into())? == "null";
-    let worker = (!is_opaque).then(|| by_url(role, script).ok()).flatten();
-    let worker = worker.map_or_else(|| by_import(role, script), Ok)?;
-    load(worker, &JsValue::NULL)
+    let worker = (!is_opaque)
+        .then(|| spawn_by_url(role, script).ok())
+        .flatten();
+    let worker = worker.map_or_else(|| spawn_by_import(role, script), Ok)?;
+    send_module(worker, &JsValue::NULL)
 }
 
 /// Starts a worker from another worker, in the same way as that one was started. `module` is the
@@ -30,10 +32,10 @@ pub fn spawn(role: &str, script: &str) -> Result<Worker, Error> {
 /// If the browser allows no worker.
 pub fn spawn_child(role: &str, module: &JsValue) -> Result<Worker, Error> {
     let worker = match scope().name().split_once('|') {
-        Some((_, script)) => by_import(role, script)?,
-        None => by_url(role, &scope().location().href())?,
+        Some((_, script)) => spawn_by_import(role, script)?,
+        None => spawn_by_url(role, &scope().location().href())?,
     };
-    load(worker, module)
+    send_module(worker, module)
 }
 
 /// The absolute URL of `worker.js`, also in a worker that runs from a blob.
@@ -52,28 +54,28 @@ pub fn role() -> String {
 }
 
 /// `worker.js` takes the program from the first message, and queues the others until it runs.
-fn load(worker: Worker, module: &JsValue) -> Result<Worker, Error> {
+fn send_module(worker: Worker, module: &JsValue) -> Result<Worker, Error> {
     worker.post_message(module)?;
     Ok(worker)
 }
 
-fn by_url(role: &str, script: &str) -> Result<Worker, JsValue> {
+fn spawn_by_url(role: &str, script: &str) -> Result<Worker, JsValue> {
     let options = WorkerOptions::new();
     options.set_type(WorkerType::Module);
     options.set_name(role);
     Worker::new_with_options(script, &options)
 }
 
-fn by_import(role: &str, script: &str) -> Result<Worker, JsValue> {
+fn spawn_by_import(role: &str, script: &str) -> Result<Worker, JsValue> {
     let quoted = js_sys::JSON::stringify(&JsValue::from_str(script))?;
     let code = format!(
         "kept=[];onmessage=(event)=>kept.push(event);import({quoted})\
          .catch((error)=>postMessage(String(error)));"
     );
-    let kind = BlobPropertyBag::new();
-    kind.set_type("text/javascript");
+    let blob_options = BlobPropertyBag::new();
+    blob_options.set_type("text/javascript");
     let parts = Array::of1(&JsValue::from_str(&code));
-    let blob = Blob::new_with_str_sequence_and_options(&parts, &kind)?;
+    let blob = Blob::new_with_str_sequence_and_options(&parts, &blob_options)?;
     let options = WorkerOptions::new();
     options.set_name(&format!("{role}|{script}"));
     // The URL is never revoked: some browsers read it only after the worker has started.

@@ -60,7 +60,7 @@ pub struct CourseBug {
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct CourseRun {
     /// Start time of each step. Steps after a failure are omitted.
-    pub begins: Vec<VirtualTime>,
+    pub step_starts: Vec<VirtualTime>,
     /// Why the last step failed, in English, or `None` if the test passed.
     pub failure: Option<String>,
 }

@@ -11,7 +11,7 @@ use serde::{
 };
 use types::action::Action;
 
-use crate::{AskId, course::CourseTest, scene::ScenarioFile};
+use crate::{RequestId, course::CourseTest, scene::ScenarioFile};
 
 /// Text in English and Chinese. If a file provides only one language, as `text = "…"` or `text.zh =
 /// "…"`, it is used for both.
@@ -38,7 +38,7 @@ impl<'de> Visitor<'de> for TextVisitor {
     type Value = Text;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("a text, or texts for `en` and `zh`")
+        f.write_str("a string or an `en`/`zh` table")
     }
 
     fn visit_str<E: Error>(self, text: &str) -> Result<Text, E> {
@@ -46,17 +46,17 @@ impl<'de> Visitor<'de> for TextVisitor {
         Ok(Text { en, zh })
     }
 
-    fn visit_map<A: MapAccess<'de>>(self, table: A) -> Result<Text, A::Error> {
+    fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<Text, A::Error> {
         #[derive(Deserialize)]
         #[serde(deny_unknown_fields)]
         struct Languages {
             en: Option<String>,
             zh: Option<String>,
         }
-        let Languages { en, zh } = Deserialize::deserialize(MapAccessDeserializer::new(table))?;
+        let Languages { en, zh } = Deserialize::deserialize(MapAccessDeserializer::new(map))?;
         match (en, zh) {
             (Some(en), Some(zh)) => Ok(Text { en, zh }),
-            (Some(only), None) | (None, Some(only)) => self.visit_str(&only),
+            (Some(single), None) | (None, Some(single)) => self.visit_str(&single),
             (None, None) => Err(Error::missing_field("en")),
         }
     }
@@ -168,13 +168,13 @@ pub enum ToLesson {
         text: String,
     },
     /// A message from the conductor: an encoded [`FromConductor`](crate::FromConductor).
-    Heard(Vec<u8>),
+    Conductor(Vec<u8>),
     /// The reader pressed a button.
     Press(Press),
     /// A script line sent by the host page of an embed.
     Line {
         /// Returned in [`FromLesson::Line`].
-        ask: AskId,
+        id: RequestId,
         /// For example `crash S2`.
         line: String,
     },
@@ -211,11 +211,11 @@ pub enum FromLesson {
     /// The updated view.
     Show(Box<LessonView>),
     /// A message for the conductor: an encoded [`ToConductor`](crate::ToConductor).
-    Tell(Vec<u8>),
+    Conductor(Vec<u8>),
     /// The result of a [`ToLesson::Line`].
     Line {
         /// The id from [`ToLesson::Line`].
-        ask: AskId,
+        id: RequestId,
         /// The actions to execute (empty if the line only waited), or why the line was rejected.
         result: Result<Vec<Action>, String>,
     },
@@ -265,7 +265,7 @@ pub enum StepState {
     /// Waiting for the reader to act or for the cluster to progress. The step ends automatically.
     Open {
         /// Whether the script is currently performing the step.
-        is_done_for_you: bool,
+        is_scripted: bool,
         /// Whether the step is taking longer than expected, so the reader may want to restart it.
         is_late: bool,
     },

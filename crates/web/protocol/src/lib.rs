@@ -14,10 +14,10 @@ use course::{CourseRun, CourseTest};
 use serde::{Deserialize, Serialize};
 use symptoms::Demo;
 use types::{
-    action::{Acted, Action, Misuse},
+    action::{Action, ActionOutcome, Misuse},
     disk::DiskImage,
     event::EventId,
-    frame::{FactFrame, Frame, Happening, WhyTopic},
+    frame::{FactFrame, Frame, TimelineItem, WhyTopic},
     id::{Incarnation, RegionId, StoreId},
     io::Stop,
     settings::{SettingError, Settings},
@@ -39,8 +39,8 @@ pub struct ClusterName(String);
 
 /// The error returned for an invalid cluster name.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("{text:?} cannot name a cluster; use 1 to 64 of a-z, 0-9 and -")]
-pub struct BadClusterName {
+#[error("invalid cluster name {text:?}; use 1 to 64 of a-z, 0-9 and -")]
+pub struct InvalidClusterName {
     /// The invalid text.
     pub text: String,
 }
@@ -58,24 +58,25 @@ impl ClusterName {
     pub fn is_branch(&self) -> bool {
         let number = self
             .0
-            .strip_prefix(BRANCH)
+            .strip_prefix(BRANCH_PREFIX)
             .and_then(|it| it.strip_prefix('-'));
         number.is_some_and(|number| number.parse::<u32>().is_ok())
     }
 }
 
 /// The prefix of branch names: `branch-2`, `branch-3`, …
-pub const BRANCH: &str = "branch";
+pub const BRANCH_PREFIX: &str = "branch";
 
 impl TryFrom<String> for ClusterName {
-    type Error = BadClusterName;
+    type Error = InvalidClusterName;
 
     fn try_from(text: String) -> Result<Self, Self::Error> {
-        let fits = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-';
-        if (1..=64).contains(&text.len()) && text.bytes().all(fits) {
+        let is_allowed =
+            |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-';
+        if (1..=64).contains(&text.len()) && text.bytes().all(is_allowed) {
             Ok(Self(text))
         } else {
-            Err(BadClusterName { text })
+            Err(InvalidClusterName { text })
         }
     }
 }
@@ -91,7 +92,7 @@ impl From<ClusterName> for String {
 pub const NEW_CLUSTER: &str = "new";
 
 /// A request ID, chosen by the page to match responses to requests.
-pub type AskId = u32;
+pub type RequestId = u32;
 
 /// A message from the page to the conductor.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -116,7 +117,7 @@ pub enum ToConductor {
     /// Executes an action on the cluster.
     Act {
         /// Returned in [`FromConductor::Acted`].
-        ask: AskId,
+        id: RequestId,
         /// The action to execute.
         action: Action,
     },
@@ -125,7 +126,7 @@ pub enum ToConductor {
     /// A read-only query. It also works while virtual time is paused.
     Query {
         /// Returned in [`FromConductor::Answer`].
-        ask: AskId,
+        id: RequestId,
         /// What to read.
         query: Query,
     },
@@ -134,7 +135,7 @@ pub enum ToConductor {
     /// The page has processed a frame, and the conductor may send the next one.
     Credit,
     /// Wipes every disk and starts a new cluster with the same name.
-    Renew {
+    Reset {
         /// The settings of the new cluster.
         settings: Settings,
         /// As in [`ToConductor::Open`].
@@ -144,7 +145,7 @@ pub enum ToConductor {
     /// memory. The live run continues in the meantime.
     Replay {
         /// Returned in [`FromConductor::Replay`].
-        ask: AskId,
+        id: RequestId,
         /// The job to run.
         job: ReplayJob,
     },
@@ -154,7 +155,7 @@ pub enum ToConductor {
     /// [`ToConductor::EndWatch`]. The response contains frames spanning the whole run.
     Watch {
         /// Returned in [`FromConductor::Replay`].
-        ask: AskId,
+        id: RequestId,
         /// The run to open.
         run: OtherRun,
     },
@@ -166,7 +167,7 @@ pub enum ToConductor {
     /// Injects a fault for tests. Requires `?hooks=1`.
     Hook(Hook),
     /// Whether the page is visible. Frames are throttled while it is hidden.
-    Seen(bool),
+    Visible(bool),
     /// Runs a scenario script as fast as possible, then pauses. Only for simulated clusters.
     Script {
         /// The lines that lead up to the scenario's key moment.
@@ -284,7 +285,7 @@ pub enum ReplayJob {
         is_live: bool,
     },
     /// Returns frames spanning the whole recording.
-    Film,
+    Frames,
     /// Runs one of [`SCENES`] and returns frames spanning the whole run.
     Scene(String),
     /// Runs the given scenario and returns frames spanning the whole run.
@@ -318,7 +319,7 @@ pub enum ReplayJob {
         has_bug: bool,
     },
     /// Answers a query at the position of the last [`ReplayJob::Go`].
-    Look(Query),
+    Query(Query),
     /// Explains part of a region's state, either live or at the last frame.
     Why {
         /// What to explain.
@@ -385,12 +386,12 @@ pub struct ReplayResult {
     /// For [`ReplayJob::Share`]: the bytes for [`ToConductor::Watch`]. For [`ReplayJob::Write`]:
     /// the text of the file.
     pub link: Vec<u8>,
-    /// For [`ReplayJob::Film`]: the frames, oldest first.
-    pub film: Vec<Frame>,
-    /// For [`ReplayJob::Why`]: the reasons. For [`ReplayJob::Film`]: the actions of users. Oldest
+    /// For [`ReplayJob::Frames`]: the frames, oldest first.
+    pub frames: Vec<Frame>,
+    /// For [`ReplayJob::Why`]: the reasons. For [`ReplayJob::Frames`]: the actions of users. Oldest
     /// first.
-    pub happenings: Vec<Happening>,
-    /// For [`ReplayJob::Look`]: the answer.
+    pub happenings: Vec<TimelineItem>,
+    /// For [`ReplayJob::Query`]: the answer.
     pub answer: Option<Result<Answer, QueryError>>,
     /// For [`ReplayJob::Compare`]: the two runs.
     pub compared: Option<Box<Compared>>,
@@ -400,7 +401,7 @@ pub struct ReplayResult {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Compared {
     /// Frames of the run with the bug, and of the run without it, oldest first.
-    pub films: [Vec<Frame>; 2],
+    pub runs: [Vec<Frame>; 2],
     /// Where the runs first diverge, or `None` if they do not.
     pub difference: Option<Difference>,
 }
@@ -430,7 +431,7 @@ pub enum ReplayError {
         reason: String,
     },
     /// The replay diverged from the recording.
-    #[error("the recording does not come out again: {reason}")]
+    #[error("replay diverged from the recording: {reason}")]
     Diverged {
         /// Where it differs, and how.
         reason: String,
@@ -450,7 +451,7 @@ pub enum ReplayError {
         is_later: bool,
     },
     /// The moment cannot be saved as another cluster.
-    #[error("it cannot be saved: {reason}")]
+    #[error("failed to save: {reason}")]
     Unsaved {
         /// The browser's error.
         reason: String,
@@ -459,7 +460,7 @@ pub enum ReplayError {
     #[error("no other schedule was found")]
     NoSchedule,
     /// The replay worker was terminated, failed to start, or panicked.
-    #[error("the replay worker ended: {reason}")]
+    #[error("the replay worker exited: {reason}")]
     Ended {
         /// The reason.
         reason: String,
@@ -548,8 +549,8 @@ pub enum QueryError {
         store: StoreId,
     },
     /// The store is down, starting or unresponsive.
-    #[error("{store} does not answer now")]
-    Silent {
+    #[error("{store} is not responding")]
+    Unresponsive {
         /// The requested store.
         store: StoreId,
     },
@@ -647,21 +648,21 @@ pub enum FromConductor {
     /// The result of an action.
     Acted {
         /// The id from [`ToConductor::Act`].
-        ask: AskId,
+        id: RequestId,
         /// The result, or why the action was impossible.
-        result: Result<Acted, Misuse>,
+        result: Result<ActionOutcome, Misuse>,
     },
     /// The answer to a query.
     Answer {
         /// The id from [`ToConductor::Query`].
-        ask: AskId,
+        id: RequestId,
         /// The answer, or why the query failed.
         result: Result<Answer, QueryError>,
     },
     /// The result of a replay job.
     Replay {
         /// The id from [`ToConductor::Replay`] or [`ToConductor::Watch`].
-        ask: AskId,
+        id: RequestId,
         /// The result, or why the job failed.
         result: Result<ReplayResult, ReplayError>,
     },
@@ -739,7 +740,7 @@ pub enum OpenError {
         reason: String,
     },
     /// A browser API call failed.
-    #[error("the browser refused: {reason}")]
+    #[error("browser error: {reason}")]
     Browser {
         /// The browser's error.
         reason: String,

@@ -3,22 +3,22 @@
 use base64::{Engine, prelude::BASE64_URL_SAFE_NO_PAD};
 
 /// Prefix of a URL fragment that contains a run.
-pub const START: &str = "#run=";
+pub const PREFIX: &str = "#run=";
 /// Maximum length of an encoded run, in characters. Many chat and email clients truncate longer
 /// links.
-pub const LENGTH_MAX: usize = 8_000;
+pub const MAX_LENGTH: usize = 8_000;
 
 /// Encodes a run as a URL fragment.
 #[must_use]
 pub fn fragment(run: &[u8]) -> String {
-    format!("{START}{}", BASE64_URL_SAFE_NO_PAD.encode(run))
+    format!("{PREFIX}{}", BASE64_URL_SAFE_NO_PAD.encode(run))
 }
 
 /// Decodes the run in a URL fragment. Returns `None` if the fragment contains no run, and an empty
 /// vector if the encoding is invalid.
 #[must_use]
-pub fn run_of(fragment: &str) -> Option<Vec<u8>> {
-    let text = fragment.strip_prefix(START)?;
+pub fn decode_fragment(fragment: &str) -> Option<Vec<u8>> {
+    let text = fragment.strip_prefix(PREFIX)?;
     Some(BASE64_URL_SAFE_NO_PAD.decode(text).unwrap_or_default())
 }
 
@@ -29,9 +29,9 @@ mod tests {
     #[test]
     fn fragment_round_trips() {
         let run: Vec<u8> = (0..=255).collect();
-        assert_eq!(run_of(&fragment(&run)), Some(run));
-        assert_eq!(run_of(""), None);
-        assert_eq!(run_of("#top"), None);
-        assert_eq!(run_of("#run=%%%"), Some(Vec::new()));
+        assert_eq!(decode_fragment(&fragment(&run)), Some(run));
+        assert_eq!(decode_fragment(""), None);
+        assert_eq!(decode_fragment("#top"), None);
+        assert_eq!(decode_fragment("#run=%%%"), Some(Vec::new()));
     }
 }

@@ -7,7 +7,7 @@ use crate::lesson::Text;
 
 /// Default settings for a cluster without a scene. URL parameters can override them.
 #[must_use]
-pub fn usual_settings() -> Settings {
+pub fn default_settings() -> Settings {
     Settings {
         scheduler: true,
         ..Settings::default()
@@ -56,7 +56,7 @@ impl Scene {
     /// A full TOML parser would be larger than all scenes combined. A test checks that both parsers
     /// agree.
     #[must_use]
-    pub fn read(text: &str) -> Option<Self> {
+    pub fn parse(text: &str) -> Option<Self> {
         let mut scene = Self {
             settings: Settings::default(),
             lines: Vec::new(),

@@ -48,7 +48,7 @@ pub fn object(properties: &[(&str, JsValue)]) -> Object {
     let object = Object::new();
     for (name, value) in properties {
         let set = js_sys::Reflect::set(&object, &JsValue::from_str(name), value);
-        assert!(set.is_ok(), "a fresh object takes the property {name}");
+        assert!(set.is_ok(), "failed to set property {name}");
     }
     object
 }

@@ -29,8 +29,8 @@ pub mod wire;
 /// The version of this engine: a hash over the sources of the crates that decide what a run is.
 pub const BUILD: &str = env!("RAFT_PLAYGROUND_ENGINE");
 
-/// After so many messages, a worker lets the browser collect garbage.
-const MESSAGES_KEPT: u32 = 600;
+/// Number of messages after which a worker lets the browser collect garbage.
+const MESSAGES_PER_GC: u32 = 600;
 
 /// The entry point of `cluster-worker`.
 pub fn start() {

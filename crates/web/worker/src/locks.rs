@@ -69,7 +69,7 @@ impl Drop for Lock {
     }
 }
 
-/// Requests a lock. Returns `None` if it was not available under the conditions of `how`. Calls
+/// Requests a lock. Returns `None` if it was not available under the conditions of `mode`. Calls
 /// `on_stolen` if another tab steals the lock later.
 ///
 /// # Errors
@@ -77,38 +77,38 @@ impl Drop for Lock {
 /// Returns [`LockError`] if Web Locks are unsupported or denied, as in an opaque origin.
 pub async fn hold(
     name: &str,
-    how: LockMode,
+    mode: LockMode,
     on_stolen: impl FnOnce() + 'static,
 ) -> Result<Option<Lock>, LockError> {
-    let refused = |error: &JsValue| LockError {
+    let to_lock_error = |error: &JsValue| LockError {
         reason: js::reason(error),
     };
-    let manager = manager()?;
-    let (held, release, _) = pending();
-    let (granted, grant, deny) = pending();
+    let manager = lock_manager()?;
+    let (held, release, _) = new_promise();
+    let (granted, grant, deny) = new_promise();
     let callback = Closure::once_into_js(move |lock: JsValue| -> JsValue {
-        let free = lock.is_null();
-        let _ = grant.call1(&JsValue::UNDEFINED, &JsValue::from_bool(!free));
-        if free {
+        let is_unavailable = lock.is_null();
+        let _ = grant.call1(&JsValue::UNDEFINED, &JsValue::from_bool(!is_unavailable));
+        if is_unavailable {
             JsValue::UNDEFINED
         } else {
             held.into()
         }
     });
     let ended = manager
-        .request(name, &options(how), callback.unchecked_ref())
-        .map_err(|error| refused(&error))?;
+        .request(name, &request_options(mode), callback.unchecked_ref())
+        .map_err(|error| to_lock_error(&error))?;
     let released = Rc::new(Cell::new(false));
-    watch(ended, deny, Rc::clone(&released), on_stolen);
+    watch_rejection(ended, deny, Rc::clone(&released), on_stolen);
     match JsFuture::from(granted).await {
         Ok(granted) if granted.is_truthy() => Ok(Some(Lock { release, released })),
         Ok(_) => Ok(None),
-        Err(error) if gave_up_waiting(how, &error) => Ok(None),
-        Err(error) => Err(refused(&error)),
+        Err(error) if is_timeout(mode, &error) => Ok(None),
+        Err(error) => Err(to_lock_error(&error)),
     }
 }
 
-fn manager() -> Result<LockManager, LockError> {
+fn lock_manager() -> Result<LockManager, LockError> {
     let get = |target: &JsValue, name: &str| {
         Reflect::get(target, &JsValue::from_str(name)).map_err(|error| LockError {
             reason: js::reason(&error),
@@ -124,8 +124,8 @@ fn manager() -> Result<LockManager, LockError> {
     }
 }
 
-fn options(how: LockMode) -> js_sys::Object {
-    match how {
+fn request_options(mode: LockMode) -> js_sys::Object {
+    match mode {
         LockMode::Wait => js::object(&[]),
         LockMode::WaitFor(ms) => {
             let signal = web_sys::AbortSignal::timeout_with_u32(ms);
@@ -136,22 +136,22 @@ fn options(how: LockMode) -> js_sys::Object {
     }
 }
 
-fn gave_up_waiting(how: LockMode, error: &JsValue) -> bool {
+fn is_timeout(mode: LockMode, error: &JsValue) -> bool {
     let name = js::error_name(error);
-    matches!(how, LockMode::WaitFor(_))
+    matches!(mode, LockMode::WaitFor(_))
         && matches!(name.as_deref(), Some("TimeoutError" | "AbortError"))
 }
 
 /// Creates a promise and returns it with its resolve and reject functions.
-fn pending() -> (Promise, Function, Function) {
+fn new_promise() -> (Promise, Function, Function) {
     let mut ends = None;
     let promise = Promise::new(&mut |resolve, reject| ends = Some((resolve, reject)));
-    let (resolve, reject) = ends.expect("a promise calls its executor at once");
+    let (resolve, reject) = ends.expect("the executor runs synchronously");
     (promise, resolve, reject)
 }
 
 /// Handles a rejected lock request: either it was never granted, or the lock was later stolen.
-fn watch(
+fn watch_rejection(
     ended: Promise,
     deny: Function,
     released: Rc<Cell<bool>>,

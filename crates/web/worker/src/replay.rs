@@ -4,14 +4,14 @@
 use std::cell::Cell;
 
 use cluster::{
-    HistoryEvent, HistoryJudge, Recording, Server,
+    HistoryChecker, HistoryEvent, Recording, Server,
     replay::{Goal, Playback, SeekError, SegmentEnd},
 };
 use js_sys::{ArrayBuffer, WebAssembly::Memory};
 use mutants::RULE_REGISTRIES;
 use protocol::{
-    Answer, BRANCH, ClusterName, Compared, Hashes, Query, QueryError, ReplayError, ReplayJob,
-    ReplayMoment, ReplayResult, StoreHash, course::CourseRun,
+    Answer, BRANCH_PREFIX, ClusterName, Compared, Hashes, Query, QueryError, ReplayError,
+    ReplayJob, ReplayMoment, ReplayResult, StoreHash, course::CourseRun,
 };
 use scenario::{Scenario, bug};
 use symptoms::Demo;
@@ -26,11 +26,11 @@ use crate::{
 };
 
 /// Maximum number of frames in the overview of a recording.
-const OVERVIEW_FRAMES: u64 = 400;
+const MAX_OVERVIEW_FRAMES: u64 = 400;
 /// Number of events between saves of the checker state. The conductor can drop earlier events.
-const SAVED_AFTER: usize = 2_048;
+const CHECKPOINT_INTERVAL: usize = 2_048;
 /// Interval between progress reports, in real microseconds.
-const REPORT_US: u64 = 200_000;
+const REPORT_INTERVAL_US: u64 = 200_000;
 
 const CONDUCTOR: port::Server<ToReplay, FromReplay> = port::Server::NEW;
 
@@ -40,10 +40,10 @@ thread_local! {
     static REPORTED_US: Cell<u64> = const { Cell::new(0) };
 }
 
-/// Reports job progress to the page, at most once per `REPORT_US`.
-fn report(now: VirtualTime) {
+/// Reports job progress to the page, at most once per `REPORT_INTERVAL_US`.
+fn report_progress(now: VirtualTime) {
     let real = port::real_us();
-    if real >= REPORTED_US.get() + REPORT_US {
+    if real >= REPORTED_US.get() + REPORT_INTERVAL_US {
         REPORTED_US.set(real);
         CONDUCTOR.send(&FromReplay::At(now));
     }
@@ -52,66 +52,62 @@ fn report(now: VirtualTime) {
 /// Starts the replay worker.
 pub(crate) fn run() {
     port::on_panic(port::fail);
-    port::memory::collect_garbage_every(crate::MESSAGES_KEPT);
-    let (mut judge, mut playback, mut memory) = (HistoryJudge::new(true), None, u32::MAX);
+    port::memory::collect_garbage_every(crate::MESSAGES_PER_GC);
+    let (mut checker, mut playback, mut memory) = (HistoryChecker::new(true), None, u32::MAX);
     CONDUCTOR.serve(move |message| {
-        if let ToReplay::Begin { memory_max, .. } = message {
-            memory = memory_max;
+        if let ToReplay::Begin { max_memory, .. } = message {
+            memory = max_memory;
         }
-        on_message(message, &mut judge, &mut playback);
-        limit(&mut memory, &mut playback);
+        on_message(message, &mut checker, &mut playback);
+        enforce_memory_limit(&mut memory, &mut playback);
     });
     CONDUCTOR.send(&FromReplay::Announce {
         build: crate::BUILD.to_owned(),
     });
 }
 
-/// Evicts half of the keyframes if memory exceeds `most`, then raises the limit to 25% above the
+/// Evicts half of the keyframes if memory exceeds `limit`, then raises the limit to 25% above the
 /// current size. WebAssembly memory never shrinks, but freed memory is reused.
-fn limit(most: &mut u32, playback: &mut Option<Playback<Server>>) {
+fn enforce_memory_limit(limit: &mut u32, playback: &mut Option<Playback<Server>>) {
     let memory: Memory = wasm_bindgen::memory().unchecked_into();
     let bytes = memory
         .buffer()
         .unchecked_into::<ArrayBuffer>()
         .byte_length();
-    if bytes > *most {
-        *most = bytes.saturating_add(bytes / 4);
+    if bytes > *limit {
+        *limit = bytes.saturating_add(bytes / 4);
         playback.as_mut().map(Playback::thin_keyframes);
     }
 }
 
 fn on_message(
     message: ToReplay,
-    judge: &mut HistoryJudge,
+    checker: &mut HistoryChecker,
     playback: &mut Option<Playback<Server>>,
 ) {
     match message {
-        ToReplay::Job {
-            ask,
-            job,
-            recording,
-        } => {
-            let result = work(&job, &recording, playback);
+        ToReplay::Job { id, job, recording } => {
+            let result = run_job(&job, &recording, playback);
             let new = playback
                 .as_ref()
                 .and_then(|playback| new_cluster(job, playback));
-            let done = move |result| CONDUCTOR.send(&FromReplay::done(ask, result));
+            let done = move |result| CONDUCTOR.send(&FromReplay::done(id, result));
             match (result, new) {
-                (Ok(_), Some(new)) => spawn_local(async move { done(save(new).await) }),
+                (Ok(_), Some(new)) => spawn_local(async move { done(save_cluster(new).await) }),
                 (result, _) => done(result),
             }
         }
         ToReplay::Begin {
             is_fresh,
-            judge: saved,
+            checker: saved,
             ..
         } => {
-            *judge = match saved {
-                Some(saved) => codec::decode(&saved).expect("this program has encoded it"),
-                None => HistoryJudge::new(is_fresh),
+            *checker = match saved {
+                Some(saved) => codec::decode(&saved).expect("invalid checker state"),
+                None => HistoryChecker::new(is_fresh),
             };
         }
-        ToReplay::History(events) => CONDUCTOR.send(&check_history(judge, &events)),
+        ToReplay::History(events) => CONDUCTOR.send(&check_history(checker, &events)),
         ToReplay::BusyLoop { ms } => {
             let end = port::real_us() + u64::from(ms) * 1_000;
             while port::real_us() < end {
@@ -122,17 +118,17 @@ fn on_message(
     }
 }
 
-fn check_history(judge: &mut HistoryJudge, events: &[HistoryEvent]) -> FromReplay {
+fn check_history(checker: &mut HistoryChecker, events: &[HistoryEvent]) -> FromReplay {
     for event in events {
-        judge.take(event);
+        checker.observe(event);
     }
     let unsaved = UNSAVED.get() + events.len();
-    let is_due = unsaved >= SAVED_AFTER;
+    let is_due = unsaved >= CHECKPOINT_INTERVAL;
     UNSAVED.set(if is_due { 0 } else { unsaved });
-    FromReplay::Judged {
+    FromReplay::Checked {
         taken: events.len() as u64,
-        check: judge.check(),
-        judge: is_due.then(|| codec::encode(judge).into()),
+        check: checker.check(),
+        checker: is_due.then(|| codec::encode(checker).into()),
     }
 }
 
@@ -152,7 +148,7 @@ fn new_cluster(job: ReplayJob, run: &Playback<Server>) -> Option<Result<NewClust
             run.excerpt()
                 .zip(run.saved())
                 .map(|(run, (saved, _))| NewCluster {
-                    stem: ClusterName::try_from(BRANCH.to_owned()).expect("a valid name"),
+                    stem: ClusterName::try_from(BRANCH_PREFIX.to_owned()).expect("a valid name"),
                     saved,
                     disks: Vec::new(),
                     recording: Some(run.followed_by(actions).encode()),
@@ -160,11 +156,13 @@ fn new_cluster(job: ReplayJob, run: &Playback<Server>) -> Option<Result<NewClust
         }
         _ => return None,
     };
-    Some(new.ok_or_else(no_position))
+    Some(new.ok_or_else(no_position_error))
 }
 
-async fn save(new: Result<NewCluster, ReplayError>) -> Result<ReplayResult, ReplayError> {
-    let cluster = save_new(new?).await.map_err(|error| unsaved(&error))?;
+async fn save_cluster(new: Result<NewCluster, ReplayError>) -> Result<ReplayResult, ReplayError> {
+    let cluster = save_new(new?)
+        .await
+        .map_err(|error| to_save_error(&error))?;
     Ok(ReplayResult {
         cluster: Some(Box::new(cluster)),
         ..ReplayResult::default()
@@ -185,13 +183,13 @@ struct Findings {
 }
 
 /// Loads or generates the recording for a job.
-fn open(
+fn open_recording(
     job: &ReplayJob,
     recording: &JobRecording,
     playback: &mut Option<Playback<Server>>,
 ) -> Result<Findings, ReplayError> {
     let unreadable = |reason: String| ReplayError::Recording { reason };
-    let impossible = |reason: String| {
+    let prepare_error = |reason: String| {
         let reason = reason.trim_end().to_owned();
         ReplayError::Prepared { reason }
     };
@@ -211,7 +209,7 @@ fn open(
         }
     }
     if let ReplayJob::Scene(_) | ReplayJob::Scenario(_) = job {
-        let (recording, moment) = prepared(job).map_err(impossible)?;
+        let (recording, moment) = run_scenario(job).map_err(prepare_error)?;
         *playback = Some(Playback::new(recording, RULE_REGISTRIES));
         return Ok(Findings {
             moment: Some(moment),
@@ -219,29 +217,29 @@ fn open(
         });
     }
     if let ReplayJob::Test { test, has_bug } = job {
-        let shown = scenario::course::show(test, *has_bug, RULE_REGISTRIES);
-        let shown = shown.map_err(|error| impossible(error.to_string()))?;
-        *playback = Some(Playback::new(shown.recording, RULE_REGISTRIES));
+        let result = scenario::course::run_test(test, *has_bug, RULE_REGISTRIES);
+        let result = result.map_err(|error| prepare_error(error.to_string()))?;
+        *playback = Some(Playback::new(result.recording, RULE_REGISTRIES));
         return Ok(Findings {
-            violation: shown.violation.map(Box::new),
-            test: Some(Box::new(shown.run)),
+            violation: result.violation.map(Box::new),
+            test: Some(Box::new(result.run)),
             ..Findings::default()
         });
     }
     let (demo, has_bug) = match job {
         ReplayJob::Bug { demo, has_bug } => (demo.clone(), *has_bug),
         ReplayJob::OtherSchedule { demo, invariant } => {
-            let found = bug::other_schedule(demo, *invariant, RULE_REGISTRIES);
+            let found = bug::find_other_schedule(demo, *invariant, RULE_REGISTRIES);
             (Box::new(found.ok_or(ReplayError::NoSchedule)?), true)
         }
         _ => return Ok(Findings::default()),
     };
     if has_bug && demo.is_fatal {
         let reason = "its bug makes a store panic, which only a live cluster survives";
-        return Err(impossible(reason.to_owned()));
+        return Err(prepare_error(reason.to_owned()));
     }
-    let shown = bug::show(&demo, has_bug, RULE_REGISTRIES);
-    let (recording, violation) = shown.map_err(|error| impossible(error.to_string()))?;
+    let result = bug::run_until_visible(&demo, has_bug, RULE_REGISTRIES);
+    let (recording, violation) = result.map_err(|error| prepare_error(error.to_string()))?;
     *playback = Some(Playback::new(recording, RULE_REGISTRIES));
     Ok(Findings {
         demo: Some(demo),
@@ -250,27 +248,27 @@ fn open(
     })
 }
 
-fn work(
+fn run_job(
     job: &ReplayJob,
     recording: &JobRecording,
     playback: &mut Option<Playback<Server>>,
 ) -> Result<ReplayResult, ReplayError> {
-    let found = open(job, recording, playback)?;
+    let found = open_recording(job, recording, playback)?;
     let playback = playback.as_mut().ok_or_else(|| ReplayError::Recording {
         reason: "no recording is open".to_owned(),
     })?;
     match *job {
         ReplayJob::Replay(moment) => {
-            go(playback, exactly(moment))?;
-            let end = playback.hashes().ok_or_else(no_position)?;
+            seek(playback, exact_goal(moment))?;
+            let end = playback.hashes().ok_or_else(no_position_error)?;
             Ok(ReplayResult {
-                hashes: Some(hashes(&end)),
-                ..shown(playback, None)
+                hashes: Some(to_hashes(&end)),
+                ..current_frame(playback, None)
             })
         }
         ReplayJob::Go { to, region } => {
-            go(playback, goal(to))?;
-            Ok(shown(playback, Some(region)))
+            seek(playback, to_seek_goal(to))?;
+            Ok(current_frame(playback, Some(region)))
         }
         ReplayJob::Why {
             topic,
@@ -278,7 +276,7 @@ fn work(
             is_live,
         } => {
             catch_up(playback, is_live)?;
-            let happenings = playback.why(topic, region).map_err(to_replay_error)?;
+            let happenings = playback.explain(topic, region).map_err(to_replay_error)?;
             Ok(ReplayResult {
                 happenings,
                 ..ReplayResult::default()
@@ -286,9 +284,9 @@ fn work(
         }
         ReplayJob::Share { is_live } | ReplayJob::Write { is_live } => {
             catch_up(playback, is_live)?;
-            let excerpt = playback.excerpt().ok_or_else(no_position)?;
+            let excerpt = playback.excerpt().ok_or_else(no_position_error)?;
             Ok(ReplayResult {
-                link: shared(job, &excerpt),
+                link: encode_for_sharing(job, &excerpt),
                 ..ReplayResult::default()
             })
         }
@@ -298,7 +296,7 @@ fn work(
         }
         ReplayJob::Branch { .. } => Ok(ReplayResult::default()),
         ReplayJob::Follow => follow(playback).map(|()| ReplayResult::default()),
-        ReplayJob::Film
+        ReplayJob::Frames
         | ReplayJob::Scene(_)
         | ReplayJob::Scenario(_)
         | ReplayJob::Bug { .. }
@@ -308,7 +306,7 @@ fn work(
             compared: Some(Box::new(compare(demo)?)),
             ..ReplayResult::default()
         }),
-        ReplayJob::Look(query) => Ok(ReplayResult {
+        ReplayJob::Query(query) => Ok(ReplayResult {
             answer: Some(answer_query(playback, query)),
             ..ReplayResult::default()
         }),
@@ -320,10 +318,10 @@ fn overview_result(
     playback: &mut Playback<Server>,
     found: Findings,
 ) -> Result<ReplayResult, ReplayError> {
-    let film = sample_frames(playback)?;
+    let frames = sample_frames(playback)?;
     let mut frame = None;
     if let Some(moment) = found.moment {
-        go(playback, moment)?;
+        seek(playback, moment)?;
         frame = playback.frame(None).map(Box::new);
     }
     Ok(ReplayResult {
@@ -331,53 +329,53 @@ fn overview_result(
         demo: found.demo,
         violation: found.violation,
         test: found.test,
-        film,
+        frames,
         happenings: playback.actions(),
         ..ReplayResult::default()
     })
 }
 
 /// Encodes a run for sharing, as a scenario file or as a link payload.
-fn shared(job: &ReplayJob, run: &Recording) -> Vec<u8> {
+fn encode_for_sharing(job: &ReplayJob, run: &Recording) -> Vec<u8> {
     match job {
         ReplayJob::Write { .. } => scenario::write(run, RULE_REGISTRIES).into_bytes(),
         _ => run.encode_link(),
     }
 }
 
-const fn goal(to: protocol::Goal) -> Goal {
+const fn to_seek_goal(to: protocol::Goal) -> Goal {
     match to {
         protocol::Goal::Time(now)
         | protocol::Goal::Toward(now)
         | protocol::Goal::AfterStep(now, _) => Goal::Time(now),
         protocol::Goal::Event(event) => Goal::Event { event, now: None },
-        protocol::Goal::Moment(moment) => exactly(moment),
+        protocol::Goal::Moment(moment) => exact_goal(moment),
         protocol::Goal::Back => Goal::Back,
         protocol::Goal::Forward => Goal::Forward,
         protocol::Goal::Search { until, is_later } => Goal::Search { until, is_later },
     }
 }
 
-const fn exactly(ReplayMoment { event, now }: ReplayMoment) -> Goal {
+const fn exact_goal(ReplayMoment { event, now }: ReplayMoment) -> Goal {
     Goal::Event { event, now }
 }
 
 /// Seeks to the end of the recording if the job targets the live state.
 fn catch_up(playback: &mut Playback<Server>, is_live: bool) -> Result<(), ReplayError> {
     if is_live {
-        go(playback, Goal::End)?;
+        seek(playback, Goal::End)?;
     }
     Ok(())
 }
 
 fn follow(playback: &mut Playback<Server>) -> Result<(), ReplayError> {
-    go(playback, Goal::End)?;
+    seek(playback, Goal::End)?;
     playback.discard_compared_hashes();
     Ok(())
 }
 
-fn go(playback: &mut Playback<Server>, goal: Goal) -> Result<(), ReplayError> {
-    playback.go(goal).map_err(to_replay_error)
+fn seek(playback: &mut Playback<Server>, goal: Goal) -> Result<(), ReplayError> {
+    playback.seek(goal).map_err(to_replay_error)
 }
 
 fn to_replay_error(error: SeekError) -> ReplayError {
@@ -390,14 +388,14 @@ fn to_replay_error(error: SeekError) -> ReplayError {
     }
 }
 
-fn no_position() -> ReplayError {
+fn no_position_error() -> ReplayError {
     ReplayError::Recording {
         reason: "no point in time was selected".to_owned(),
     }
 }
 
 /// Returns the frame at the current position, focused on `region` if it existed at that time.
-fn shown(playback: &mut Playback<Server>, region: Option<RegionId>) -> ReplayResult {
+fn current_frame(playback: &mut Playback<Server>, region: Option<RegionId>) -> ReplayResult {
     ReplayResult {
         frame: playback.frame(region).map(Box::new),
         ..ReplayResult::default()
@@ -405,7 +403,7 @@ fn shown(playback: &mut Playback<Server>, region: Option<RegionId>) -> ReplayRes
 }
 
 /// Runs the scenario of a job and records it.
-fn prepared(job: &ReplayJob) -> Result<(Recording, Goal), String> {
+fn run_scenario(job: &ReplayJob) -> Result<(Recording, Goal), String> {
     let scenario = match job {
         ReplayJob::Scenario(text) => {
             Scenario::read("the file", text).map_err(|error| error.to_string())?
@@ -415,33 +413,34 @@ fn prepared(job: &ReplayJob) -> Result<(Recording, Goal), String> {
         }
         _ => return Err("this is not a scenario".to_owned()),
     };
-    scenario::run(&scenario, RULE_REGISTRIES, report).map_err(|error| error.to_string())
+    scenario::run(&scenario, RULE_REGISTRIES, report_progress).map_err(|error| error.to_string())
 }
 
-fn unsaved(error: &DiskError) -> ReplayError {
+fn to_save_error(error: &DiskError) -> ReplayError {
     ReplayError::Unsaved {
         reason: error.to_string(),
     }
 }
 
-/// Samples a frame every 100 virtual milliseconds, or less often to stay near `OVERVIEW_FRAMES`.
+/// Samples a frame every 100 virtual milliseconds, or less often to stay near
+/// `MAX_OVERVIEW_FRAMES`.
 fn sample_frames(playback: &mut Playback<Server>) -> Result<Vec<Frame>, ReplayError> {
     let (begin, end) = playback.span();
-    let apart = (end.since(begin) / OVERVIEW_FRAMES).max(100_000);
-    let mut film = Vec::new();
+    let interval = (end.since(begin) / MAX_OVERVIEW_FRAMES).max(100_000);
+    let mut frames = Vec::new();
     let mut now = begin;
     loop {
-        go(playback, Goal::Time(now))?;
-        report(now);
-        film.extend(playback.frame(None));
+        seek(playback, Goal::Time(now))?;
+        report_progress(now);
+        frames.extend(playback.frame(None));
         if now >= end && !playback.matches_recording() {
-            let reason = "another run came out of it".to_owned();
+            let reason = "the run hash differs".to_owned();
             return Err(ReplayError::Diverged { reason });
         }
         if now >= end {
-            return Ok(film);
+            return Ok(frames);
         }
-        now = now.plus(apart).min(end);
+        now = now.plus(interval).min(end);
     }
 }
 
@@ -457,7 +456,7 @@ fn compare(demo: &Demo) -> Result<Compared, ReplayError> {
     let (with_bug, without) = (sample(true)?, sample(false)?);
     Ok(Compared {
         difference: scenario::bug::first_difference(&with_bug, &without),
-        films: [with_bug, without],
+        runs: [with_bug, without],
     })
 }
 
@@ -466,7 +465,7 @@ fn answer_query(playback: &Playback<Server>, query: Query) -> Result<Answer, Que
     match query {
         Query::Store(store) => {
             let node = playback.node(store).and_then(Server::store);
-            let node = node.ok_or(QueryError::Silent { store })?;
+            let node = node.ok_or(QueryError::Unresponsive { store })?;
             Ok(Answer::Store(Box::new(node.view())))
         }
         Query::Rows(store) => {
@@ -477,9 +476,9 @@ fn answer_query(playback: &Playback<Server>, query: Query) -> Result<Answer, Que
         Query::Hashes => {
             let end = playback.hashes();
             let end = end.ok_or_else(|| QueryError::Disk {
-                reason: no_position().to_string(),
+                reason: no_position_error().to_string(),
             })?;
-            Ok(Answer::Hashes(hashes(&end)))
+            Ok(Answer::Hashes(to_hashes(&end)))
         }
         Query::Recording => Ok(Answer::Recording(playback.recording())),
         Query::Disks => {
@@ -491,7 +490,7 @@ fn answer_query(playback: &Playback<Server>, query: Query) -> Result<Answer, Que
     }
 }
 
-fn hashes(end: &SegmentEnd) -> Hashes {
+fn to_hashes(end: &SegmentEnd) -> Hashes {
     let stores = end.stores.iter().map(|store| StoreHash {
         store: store.store,
         incarnation: store.incarnation,

@@ -30,15 +30,15 @@ use crate::{
 };
 
 /// Initial and maximum backoff for a failed transaction, in milliseconds.
-const RETRY_MS_FIRST: u32 = 50;
-const RETRY_MS_MAX: u32 = 2_000;
+const INITIAL_BACKOFF_MS: u32 = 50;
+const MAX_BACKOFF_MS: u32 = 2_000;
 
 const CONDUCTOR: port::Server<ToStore, FromStore> = port::Server::NEW;
 
 /// Starts the store worker.
 pub(crate) fn run() {
     port::on_panic(port::fail);
-    port::memory::collect_garbage_every(crate::MESSAGES_KEPT);
+    port::memory::collect_garbage_every(crate::MESSAGES_PER_GC);
     let worker = Rc::new(StoreWorker::default());
     CONDUCTOR.serve(move |message| worker.on_message(message));
 }
@@ -97,7 +97,7 @@ impl StoreWorker {
             }
         };
         let report = image.map_or_else(Report::LoadFailed, |image| {
-            let report = Report::of_load(&image, open.wants_image);
+            let report = Report::from_load(&image, open.wants_image);
             self.image.set(Some(image));
             report
         });
@@ -118,18 +118,14 @@ impl StoreWorker {
                     self.disk.replace(Some(Rc::new(open)));
                     return Ok(image);
                 }
-                Err(error) => backoff.after(error).await?,
+                Err(error) => backoff.wait_after(error).await?,
             }
         }
     }
 
     fn call(self: &Rc<Self>, request: &StoreRequest, crashes_at_vote: bool) {
         let mut output = Box::<Output>::default();
-        let image = || {
-            self.image
-                .take()
-                .expect("a store boots once, after loading")
-        };
+        let image = || self.image.take().expect("no disk image to boot from");
         call_node(
             &mut self.server.borrow_mut(),
             request,
@@ -139,7 +135,7 @@ impl StoreWorker {
         );
         let write = output.write.clone();
         let crashes = crashes_at_vote && has_voted(&output);
-        CONDUCTOR.send(&FromStore::Report(Report::Answer(output)));
+        CONDUCTOR.send(&FromStore::Report(Report::Output(output)));
         if crashes {
             return port::scope().close();
         }
@@ -184,7 +180,7 @@ impl StoreWorker {
             CONDUCTOR.send(&FromStore::DiskRefused { reason });
         }
         while self.is_full.get() {
-            TimeoutFuture::new(RETRY_MS_FIRST).await;
+            TimeoutFuture::new(INITIAL_BACKOFF_MS).await;
         }
     }
 
@@ -242,12 +238,12 @@ impl OpenDisk {
             let Err(error) = disk.write(write).await else {
                 return Ok(());
             };
-            backoff.after(error).await?;
+            backoff.wait_after(error).await?;
             // The browser may have closed the connection, and may have deleted the data as well.
             match self.reopen(write.cycle).await {
                 Ok(true) => return Ok(()),
                 Ok(false) => {}
-                Err(error) => backoff.after(error).await?,
+                Err(error) => backoff.wait_after(error).await?,
             }
         }
     }
@@ -263,7 +259,7 @@ impl OpenDisk {
         }
         Err(DiskError::BadRow {
             table: types::disk::Table::Meta,
-            reason: format!("the disk stands at cycle {found} where {cycle} is next"),
+            reason: format!("cannot write cycle {cycle} after cycle {found}"),
         })
     }
 }
@@ -279,7 +275,7 @@ fn last_cycle(image: &DiskImage) -> Result<Cycle, DiskError> {
 #[derive(Default)]
 struct Backoff {
     ms: u32,
-    told: String,
+    reported_error: String,
 }
 
 impl Backoff {
@@ -288,20 +284,20 @@ impl Backoff {
     /// # Errors
     ///
     /// Returns the stop reason if the error is not retryable.
-    async fn after(&mut self, error: DiskError) -> Result<(), Stop> {
+    async fn wait_after(&mut self, error: DiskError) -> Result<(), Stop> {
         let reason = error.to_string();
         let is_full = error == DiskError::Full;
         if let Some(stop) = error.into_stop() {
             return Err(stop);
         }
-        if self.told != reason {
-            self.told.clone_from(&reason);
+        if self.reported_error != reason {
+            self.reported_error.clone_from(&reason);
             CONDUCTOR.send(&match is_full {
                 true => FromStore::StorageFull,
                 false => FromStore::DiskRefused { reason },
             });
         }
-        self.ms = (self.ms * 2).clamp(RETRY_MS_FIRST, RETRY_MS_MAX);
+        self.ms = (self.ms * 2).clamp(INITIAL_BACKOFF_MS, MAX_BACKOFF_MS);
         TimeoutFuture::new(self.ms).await;
         Ok(())
     }

@@ -28,20 +28,20 @@ pub(crate) enum Leftovers {
     None,
     /// The disks may be wiped: the cluster was deleted intentionally or never fully saved, or the
     /// browser cannot list databases.
-    Forgotten,
+    Deleted,
     /// The cluster was lost unexpectedly. The user must decide what to do with its disks.
     Orphans,
 }
 
 /// Looks for leftover disks of a cluster that has no saved state.
-pub(crate) async fn leftovers(
+pub(crate) async fn find_leftovers(
     cluster: &ClusterName,
     db: &ClusterDb,
 ) -> Result<Leftovers, DiskError> {
     Ok(match Database::existing().await {
-        Existing::Unknown => Leftovers::Forgotten,
+        Existing::Unknown => Leftovers::Deleted,
         Existing::Names(names) if !has_disks(cluster, &names) => Leftovers::None,
-        Existing::Names(_) if db.has_tombstone().await? => Leftovers::Forgotten,
+        Existing::Names(_) if db.has_tombstone().await? => Leftovers::Deleted,
         Existing::Names(_) => Leftovers::Orphans,
     })
 }
@@ -69,12 +69,12 @@ pub(crate) async fn is_taken(cluster: &ClusterName) -> Result<bool, DiskError> {
         db => db?,
     };
     let is_saved = !matches!(db.load().await, Ok(None));
-    Ok(is_saved || leftovers(cluster, &db).await? == Leftovers::Orphans)
+    Ok(is_saved || find_leftovers(cluster, &db).await? == Leftovers::Orphans)
 }
 
 /// Locks the first unused name among `stem-2`, `stem-3`, and so on. A name is unused if no tab has
 /// it open and no data is saved under it.
-pub(crate) async fn claim_new<F: FnOnce() + 'static>(
+pub(crate) async fn claim_unused_name<F: FnOnce() + 'static>(
     stem: &str,
     on_stolen: impl Fn() -> F,
 ) -> Result<(ClusterName, Lock), DiskError> {
@@ -110,10 +110,10 @@ pub(crate) struct NewCluster {
 /// The cluster row is written last, and until then a tombstone allows the disks to be wiped. A
 /// partially saved cluster is therefore never opened, and its name can be reused.
 pub(crate) async fn save_new(new: NewCluster) -> Result<ClusterName, DiskError> {
-    let (cluster, _lock) = claim_new(new.stem.as_str(), || || {}).await?;
+    let (cluster, _lock) = claim_unused_name(new.stem.as_str(), || || {}).await?;
     let written = async {
         let db = ClusterDb::open(&locks::cluster_name(&cluster)).await?;
-        db.forget().await?;
+        db.mark_deleted().await?;
         wipe_all(&cluster).await?;
         for (store, image) in new.disks {
             let name = locks::store_name(&cluster, store);
@@ -137,7 +137,7 @@ pub(crate) async fn save_new(new: NewCluster) -> Result<ClusterName, DiskError> 
 /// Acquires a store's lock, waiting for its previous worker to exit.
 pub(crate) async fn lock_disk(name: &str) -> Result<Lock, DiskError> {
     let lock = locks::hold(name, LockMode::Wait, || {}).await?;
-    Ok(lock.expect("who waits for a lock without end gets it"))
+    Ok(lock.expect("an unbounded wait cannot time out"))
 }
 
 /// Wipes the disks of all stores that the cluster ever had.
@@ -169,9 +169,9 @@ pub(crate) async fn stores_of(cluster: &ClusterName) -> Vec<StoreId> {
         }
         Existing::Unknown => {
             let stores = settings::TABLE.iter().find(|spec| spec.name == "stores");
-            let most = stores.map_or(0, settings::SettingSpec::max);
+            let max = stores.map_or(0, settings::SettingSpec::max);
             // The scheduler has ID 0.
-            (0..=most).map(StoreId::new).collect()
+            (0..=max).map(StoreId::new).collect()
         }
     }
 }
@@ -190,7 +190,7 @@ async fn delete_databases(cluster: &ClusterName) -> Result<(), DiskError> {
     let name = locks::cluster_name(cluster);
     // Best effort: without a tombstone, an interruption only leaves orphaned disks for the user.
     if let Ok(db) = ClusterDb::open(&name).await {
-        let _ = db.forget().await;
+        let _ = db.mark_deleted().await;
     }
     for store in stores_of(cluster).await {
         let name = locks::store_name(cluster, store);
@@ -206,11 +206,11 @@ pub(crate) async fn storage_use() -> StorageUse {
         Existing::Names(names) => names,
         Existing::Unknown => Vec::new(),
     };
-    let of = |name: &String| {
+    let parse_name = |name: &String| {
         let name = name.strip_prefix(&locks::prefix())?.split('/').next()?;
         ClusterName::try_from(name.to_owned()).ok()
     };
-    let mut clusters: Vec<ClusterName> = names.iter().filter_map(of).collect();
+    let mut clusters: Vec<ClusterName> = names.iter().filter_map(parse_name).collect();
     sort::ascending(&mut clusters);
     clusters.dedup();
     let mut others = Vec::new();
@@ -228,7 +228,7 @@ async fn used_bytes() -> Option<u64> {
     let get = |target: &JsValue, name: &str| Reflect::get(target, &JsValue::from_str(name)).ok();
     let storage = get(&get(&js_sys::global(), "navigator")?, "storage")?;
     let estimate = get(&storage, "estimate")?.dyn_into::<js_sys::Function>();
-    let asked: Promise = estimate.ok()?.call0(&storage).ok()?.dyn_into().ok()?;
-    let estimate = JsFuture::from(asked).await.ok()?;
+    let promise: Promise = estimate.ok()?.call0(&storage).ok()?.dyn_into().ok()?;
+    let estimate = JsFuture::from(promise).await.ok()?;
     get(&estimate, "usage")?.as_f64().map(|bytes| bytes as u64)
 }

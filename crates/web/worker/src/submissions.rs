@@ -8,9 +8,9 @@ use i18n::{Lang, Locale};
 use port::{Client, Server};
 use protocol::submissions::{Job, Response, Row, Task};
 use serde::{Deserialize, Serialize};
-use submissions::{Exercise, Outcome, SECONDS_MAX, Submission, Unchecked, report};
+use submissions::{Exercise, Outcome, Submission, TIMEOUT_SECS, Unchecked, report};
 
-const CHECKERS_MAX: usize = 8;
+const MAX_CHECKERS: usize = 8;
 /// Rows that finish within this interval share one report.
 const REPORT_INTERVAL_MS: u32 = 100;
 
@@ -36,7 +36,7 @@ pub(crate) fn run_checker() {
         }
         Request::Check(submission) => {
             let (exercise, locale) = opened.as_ref().expect("`Open` is the first request");
-            let deadline = port::real_us() + SECONDS_MAX * 1_000_000;
+            let deadline = port::real_us() + TIMEOUT_SECS * 1_000_000;
             let outcome = exercise.check(&submission, &|| port::real_us() > deadline);
             COORDINATOR.send(&Some(report::row(&submission, &outcome, locale)));
         }
@@ -49,7 +49,7 @@ pub(crate) fn run() {
     PAGE.serve(|job| match Coordinator::new(job) {
         Ok(coordinator) => {
             let cores = port::scope().navigator().hardware_concurrency() as usize;
-            let count = cores.clamp(1, CHECKERS_MAX).min(coordinator.list.len());
+            let count = cores.clamp(1, MAX_CHECKERS).min(coordinator.list.len());
             coordinator.report();
             let coordinator = Rc::new(RefCell::new(coordinator));
             (0..count).for_each(|_| start_checker(&coordinator));
@@ -82,7 +82,7 @@ struct Checker {
 impl Coordinator {
     fn new(Job { task, list, lang }: Job) -> Result<Self, String> {
         let locale = report::locale(lang);
-        let exercise = Exercise::open(&task).map_err(|error| locale.say(&error.message()))?;
+        let exercise = Exercise::open(&task).map_err(|error| locale.translate(&error.message()))?;
         let list = submissions::read_list(&list);
         if list.iter().all(|submission| submission.runs.is_empty()) {
             return Err(locale.t("submissions-no-links"));

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use cluster::{HistoryEvent, Report, StoreRequest};
-use protocol::{AskId, ClusterName, FromConductor, ReplayError, ReplayJob, ReplayResult};
+use protocol::{ClusterName, FromConductor, ReplayError, ReplayJob, ReplayResult, RequestId};
 use serde::{Deserialize, Serialize};
 use symptoms::Demo;
 use types::{
@@ -23,7 +23,7 @@ pub type Question = u32;
 pub enum ToStore {
     /// The first message: the identity of the store and the location of its disk.
     Open(Open),
-    /// Calls into [`raftstore::Store`]. The worker responds with one [`Report::Answer`].
+    /// Calls into [`raftstore::Store`]. The worker responds with one [`Report::Output`].
     Call(StoreRequest),
     /// Like [`ToStore::Call`], but if the store votes, the worker exits before persisting the vote.
     CallAndCrashAtVote(StoreRequest),
@@ -66,7 +66,7 @@ pub enum ToReplay {
     /// A job on a recording, answered by [`FromReplay::Done`].
     Job {
         /// Request ID, echoed in the result.
-        ask: AskId,
+        id: RequestId,
         job: ReplayJob,
         recording: JobRecording,
     },
@@ -75,11 +75,11 @@ pub enum ToReplay {
         /// Whether the cluster is new, so its history starts from empty stores.
         is_fresh: bool,
         /// Checker state saved by a previous worker. The history continues after its last event.
-        judge: Option<Bytes>,
+        checker: Option<Bytes>,
         /// Memory usage above which the worker evicts keyframes, in bytes.
-        memory_max: u32,
+        max_memory: u32,
     },
-    /// The next client history events. The response is [`FromReplay::Judged`].
+    /// The next client history events. The response is [`FromReplay::Checked`].
     History(Vec<HistoryEvent>),
     /// Test hook: spins.
     BusyLoop {
@@ -102,7 +102,7 @@ pub enum FromReplay {
     /// The result of a job.
     Done {
         /// The job's request ID.
-        ask: AskId,
+        id: RequestId,
         /// The encoded [`FromConductor::Replay`] for the page. The conductor forwards it as is, so
         /// it does not need the frame decoder.
         answer: Bytes,
@@ -114,25 +114,25 @@ pub enum FromReplay {
     /// Progress of the current job, in virtual time.
     At(VirtualTime),
     /// The worker has checked more events of the history.
-    Judged {
-        /// Number of events checked since the previous `Judged` message.
+    Checked {
+        /// Number of events checked since the previous `Checked` message.
         taken: u64,
         /// The result so far.
         check: HistoryCheck,
         /// A periodic snapshot of the checker state, which supersedes all events checked so far.
-        judge: Option<Bytes>,
+        checker: Option<Bytes>,
     },
 }
 
 impl FromReplay {
     /// Builds the `Done` message for a job's result.
     #[must_use]
-    pub fn done(ask: AskId, result: Result<ReplayResult, ReplayError>) -> Self {
+    pub fn done(id: RequestId, result: Result<ReplayResult, ReplayError>) -> Self {
         Self::Done {
-            ask,
+            id,
             is_unusable: matches!(result, Err(ReplayError::Recording { .. })),
             demo: result.as_ref().ok().and_then(|result| result.demo.clone()),
-            answer: codec::encode(&FromConductor::Replay { ask, result }).into(),
+            answer: codec::encode(&FromConductor::Replay { id, result }).into(),
         }
     }
 }

@@ -1,4 +1,4 @@
-// Package config has the settings that the tests change.
+// Package config holds the settings that the tests change.
 package config
 
 type Config struct{ RaftLogGcCountLimit uint64 }

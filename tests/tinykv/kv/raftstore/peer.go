@@ -1,4 +1,4 @@
-// Package raftstore has a store and its peers, with the names of the course.
+// Package raftstore implements a store and its peers, using the course's names.
 package raftstore
 
 import (
@@ -19,14 +19,14 @@ import (
 func stateKey(region uint64) []byte  { return []byte(fmt.Sprintf("raft_state_%d", region)) }
 func logPrefix(region uint64) string { return fmt.Sprintf("raft_log_%d_", region) }
 
-// A Peer belongs to a region.
+// A Peer is a store's replica of a region.
 type Peer struct {
 	node    *raft.RawNode
 	region  *metapb.Region
 	meta    *metapb.Peer
 	engines *engine_util.Engines
 	saved   string
-	waiting map[uint64]Request // clients, by the index of their command
+	waiting map[uint64]Request // pending requests, keyed by log index
 }
 
 func NewPeer(engines *engine_util.Engines, region *metapb.Region, self *metapb.Peer) *Peer {
@@ -61,7 +61,7 @@ func (p *Peer) propose(request Request) {
 	p.waiting[index] = request
 }
 
-// handleReady saves, sends and applies.
+// handleReady persists state, sends messages and applies committed entries.
 func (p *Peer) handleReady(store *Store) error {
 	ready := p.node.Ready()
 	if err := p.save(ready); err != nil {
@@ -91,7 +91,7 @@ func (p *Peer) handleReady(store *Store) error {
 func (p *Peer) send(transport Transport, message *eraftpb.Message) {
 	for _, to := range p.region.Peers {
 		if to.Id == message.To {
-			// Who does not hear it will be asked again.
+			// Raft retransmits lost messages.
 			_ = transport.Send(&raft_serverpb.RaftMessage{RegionId: p.region.Id, FromPeer: p.meta,
 				ToPeer: to, Message: message})
 		}
@@ -126,8 +126,8 @@ func (p *Peer) save(ready raft.Ready) error {
 	})
 }
 
-// apply carries out `key=value` or a change of the region, or reads a key. Data and index are saved
-// together.
+// apply executes a write ("key=value"), a read or a region change. The data and the applied index
+// are written atomically.
 func (p *Peer) apply(store *Store, entry eraftpb.Entry) (answer string, isDone bool, err error) {
 	parts := strings.SplitN(string(entry.Data), "=", 2)
 	batch := &engine_util.WriteBatch{}
@@ -135,8 +135,8 @@ func (p *Peer) apply(store *Store, entry eraftpb.Entry) (answer string, isDone b
 	if err := batch.SetMeta(meta.ApplyStateKey(p.region.Id), state); err != nil {
 		return "", false, err
 	}
-	if regions := changeIn(entry.Data); regions != nil {
-		return "", true, store.change(p, regions, batch)
+	if regions := decodeChange(entry.Data); regions != nil {
+		return "", true, store.applyChange(p, regions, batch)
 	}
 	isDone = parts[0] == "" || p.region.Has(parts[0])
 	if len(parts) == 2 && isDone {
@@ -159,7 +159,7 @@ func (p *Peer) apply(store *Store, entry eraftpb.Entry) (answer string, isDone b
 	return answer, isDone, err
 }
 
-// appliedIndex reads what apply has saved.
+// appliedIndex returns the persisted applied index.
 func appliedIndex(db *badger.DB, region uint64) (index uint64) {
 	_ = db.View(func(txn *badger.Txn) error {
 		item, err := txn.Get(meta.ApplyStateKey(region))
@@ -178,7 +178,7 @@ type peerStorage struct {
 	region   uint64
 }
 
-// FirstIndex asks the database with the data, as some solutions do.
+// FirstIndex reads from the KV database, as some solutions do.
 func (s *peerStorage) FirstIndex() (uint64, error) {
 	return 1, s.data.View(func(*badger.Txn) error { return nil })
 }

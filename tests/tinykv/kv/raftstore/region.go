@@ -13,24 +13,24 @@ import (
 	"tinykv/proto/pkg/raft_serverpb"
 )
 
-// changePrefix begins the data of an entry that changes its region. No key begins so.
+// changePrefix marks an entry that changes its region. No key starts with it.
 const changePrefix = "\x00"
 
-// Change is the command that makes a region the first of these. A split adds the second one.
+// Change returns the command that replaces a region with regions[0]. A split adds regions[1].
 func Change(regions ...*metapb.Region) string {
 	data, _ := json.Marshal(regions)
 	return changePrefix + string(data)
 }
 
-func changeIn(data []byte) (regions []*metapb.Region) {
+func decodeChange(data []byte) (regions []*metapb.Region) {
 	if bytes.HasPrefix(data, []byte(changePrefix)) {
 		_ = json.Unmarshal(data[len(changePrefix):], &regions)
 	}
 	return regions
 }
 
-// split is the command that splits a region.
-func split(region *metapb.Region, request *raft_cmdpb.SplitRequest) string {
+// splitCommand returns the command that splits a region.
+func splitCommand(region *metapb.Region, request *raft_cmdpb.SplitRequest) string {
 	epoch := *region.RegionEpoch
 	epoch.Version++
 	left := *region
@@ -43,9 +43,9 @@ func split(region *metapb.Region, request *raft_cmdpb.SplitRequest) string {
 	return Change(&left, &right)
 }
 
-// change applies a command of Change. There are no snapshots, so a new peer also gets the changes
-// that came before it. It skips them.
-func (s *Store) change(p *Peer, regions []*metapb.Region, batch *engine_util.WriteBatch) error {
+// applyChange applies a region change. There are no snapshots, so a new peer also receives the
+// changes that predate it, and skips them.
+func (s *Store) applyChange(p *Peer, regions []*metapb.Region, batch *engine_util.WriteBatch) error {
 	if regions[0].Changes() != p.region.Changes()+1 {
 		return batch.WriteToDB(s.engines.Kv)
 	}
@@ -61,7 +61,7 @@ func (s *Store) change(p *Peer, regions []*metapb.Region, batch *engine_util.Wri
 	return err
 }
 
-// adopt makes, changes or destroys the store's peer of a region, and adds its state to a batch.
+// adopt creates, updates or destroys the store's peer of a region, and adds its state to a batch.
 func (s *Store) adopt(region *metapb.Region, batch *engine_util.WriteBatch) error {
 	state := &raft_serverpb.RegionLocalState{Region: region}
 	switch self, p := region.PeerOn(s.id), s.peerOf(region.Id); {
@@ -95,7 +95,7 @@ func (s *Store) destroy(p *Peer) error {
 	return batch.WriteToDB(s.engines.Raft)
 }
 
-// savedRegions gives the regions of a store that starts. Until it has saved one, it has "first".
+// savedRegions returns a store's persisted regions, or first if it has never persisted any.
 func savedRegions(db *badger.DB, first *metapb.Region) (regions []*metapb.Region) {
 	txn := db.NewTransaction(false)
 	defer txn.Discard()

@@ -8,12 +8,12 @@ import (
 	"tinykv/proto/pkg/raft_cmdpb"
 )
 
-// SendRaftCommand takes a request in the form of the course.
+// SendRaftCommand accepts a request in the course's format.
 func (s *Store) SendRaftCommand(request *raft_cmdpb.RaftCmdRequest, cb *message.Callback) error {
 	go func() {
-		one, err := s.respond(request, cb)
+		result, err := s.respond(request, cb)
 		cb.Done(&raft_cmdpb.RaftCmdResponse{Header: &raft_cmdpb.RaftResponseHeader{Error: err},
-			Responses: []*raft_cmdpb.Response{one}})
+			Responses: []*raft_cmdpb.Response{result}})
 	}()
 	return nil
 }
@@ -21,19 +21,19 @@ func (s *Store) SendRaftCommand(request *raft_cmdpb.RaftCmdRequest, cb *message.
 func (s *Store) respond(request *raft_cmdpb.RaftCmdRequest,
 	cb *message.Callback) (*raft_cmdpb.Response, error) {
 	peer, admin := s.peerOf(request.Header.RegionId), request.AdminRequest
-	asked := Request{Region: request.Header.RegionId, Answer: make(chan string, 1)}
+	proposal := Request{Region: request.Header.RegionId, Answer: make(chan string, 1)}
 	switch {
 	case peer == nil:
 		return nil, errors.New("region not found")
 	case admin == nil:
-		asked.Command = command(request.Requests[0])
+		proposal.Command = encodeCommand(request.Requests[0])
 	case admin.Split != nil:
-		asked.Command = split(peer.region, admin.Split)
+		proposal.Command = splitCommand(peer.region, admin.Split)
 	default:
-		return nil, fmt.Errorf("no compaction up to %d", admin.CompactLog.CompactIndex)
+		return nil, fmt.Errorf("cannot compact up to %d: not supported", admin.CompactLog.CompactIndex)
 	}
-	s.Receive(asked)
-	value, ok := <-asked.Answer
+	s.Receive(proposal)
+	value, ok := <-proposal.Answer
 	if !ok {
 		return nil, errors.New("not leader")
 	}
@@ -46,7 +46,7 @@ func (s *Store) respond(request *raft_cmdpb.RaftCmdRequest,
 	return response, nil
 }
 
-func command(request *raft_cmdpb.Request) string {
+func encodeCommand(request *raft_cmdpb.Request) string {
 	switch request.CmdType {
 	case raft_cmdpb.CmdType_Put:
 		return string(request.Put.Key) + "=" + string(request.Put.Value)

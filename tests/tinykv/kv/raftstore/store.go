@@ -8,17 +8,17 @@ import (
 	"tinykv/proto/pkg/raft_serverpb"
 )
 
-// A Request is a command of a client. If the store cannot tell an answer, it closes the channel.
+// A Request is a client command. The store closes Answer if the command fails.
 type Request struct {
 	Region  uint64
 	Command string
 	Answer  chan string
 }
 
-// Campaign lets the peer of a region start an election.
+// Campaign makes the peer of a region start an election.
 type Campaign struct{ Region uint64 }
 
-// Membership tells a store that a region has got a peer on it, or has lost it.
+// Membership notifies a store that a region's peer on it was added or removed.
 type Membership struct{ Region *metapb.Region }
 
 type Transport interface {
@@ -29,7 +29,7 @@ type Scheduler interface {
 	RegionChanged(region *metapb.Region)
 }
 
-// A Store has one goroutine, which changes its peers.
+// A Store drives all its peers from one goroutine.
 type Store struct {
 	id        uint64
 	engines   *engine_util.Engines
@@ -40,7 +40,7 @@ type Store struct {
 	done      chan bool
 }
 
-const tickTime = 10 * time.Millisecond
+const tickInterval = 10 * time.Millisecond
 
 // StartStore starts the peers that a store has saved, or else that of the first region.
 func StartStore(id uint64, engines *engine_util.Engines, first *metapb.Region,
@@ -54,10 +54,10 @@ func StartStore(id uint64, engines *engine_util.Engines, first *metapb.Region,
 	return s
 }
 
-// Receive drops what does not fit.
-func (s *Store) Receive(what interface{}) {
+// Receive queues an event, or drops it if the inbox is full.
+func (s *Store) Receive(event interface{}) {
 	select {
-	case s.inbox <- what:
+	case s.inbox <- event:
 	default:
 	}
 }
@@ -78,7 +78,7 @@ func (s *Store) peerOf(region uint64) *Peer {
 
 func (s *Store) run() {
 	defer close(s.done)
-	ticker := time.NewTicker(tickTime)
+	ticker := time.NewTicker(tickInterval)
 	defer ticker.Stop()
 	for {
 		select {
@@ -86,11 +86,11 @@ func (s *Store) run() {
 			for _, peer := range s.peers {
 				peer.node.Tick()
 			}
-		case what := <-s.inbox:
-			if what == nil {
+		case event := <-s.inbox:
+			if event == nil {
 				return
 			}
-			s.handle(what)
+			s.handle(event)
 		}
 		for _, peer := range s.peers {
 			must(peer.handleReady(s))
@@ -98,25 +98,25 @@ func (s *Store) run() {
 	}
 }
 
-func (s *Store) handle(what interface{}) {
-	switch what := what.(type) {
+func (s *Store) handle(event interface{}) {
+	switch event := event.(type) {
 	case Campaign:
-		if peer := s.peerOf(what.Region); peer != nil {
+		if peer := s.peerOf(event.Region); peer != nil {
 			peer.node.Campaign()
 		}
 	case Membership:
 		batch := &engine_util.WriteBatch{}
-		must(s.adopt(what.Region, batch))
+		must(s.adopt(event.Region, batch))
 		must(batch.WriteToDB(s.engines.Kv))
 	case Request:
-		if peer := s.peerOf(what.Region); peer != nil {
-			peer.propose(what)
+		if peer := s.peerOf(event.Region); peer != nil {
+			peer.propose(event)
 		} else {
-			close(what.Answer)
+			close(event.Answer)
 		}
 	case *raft_serverpb.RaftMessage:
-		if peer := s.peerOf(what.RegionId); peer != nil {
-			peer.step(what)
+		if peer := s.peerOf(event.RegionId); peer != nil {
+			peer.step(event)
 		}
 	}
 }

@@ -1,4 +1,4 @@
-// Package test_raftstore runs several stores, with the names of the course.
+// Package test_raftstore runs several stores, using the course's names.
 package test_raftstore
 
 import (
@@ -22,7 +22,7 @@ type Cluster struct {
 	engines         map[uint64]*engine_util.Engines
 }
 
-// NewTestCluster has stores with one region.
+// NewTestCluster creates a cluster of count stores with one region.
 func NewTestCluster(count int, _ *config.Config) *Cluster {
 	log.SetLevel(log.LOG_LEVEL_INFO)
 	transport := &MockTransport{routers: map[uint64]*raftstore.Store{}}
@@ -39,11 +39,11 @@ func NewTestCluster(count int, _ *config.Config) *Cluster {
 
 func openDB() *badger.DB {
 	options := badger.DefaultOptions
-	folder, err := ioutil.TempDir("", "store")
+	dir, err := ioutil.TempDir("", "store")
 	if err != nil {
 		panic(err)
 	}
-	options.Dir, options.ValueDir = folder, folder
+	options.Dir, options.ValueDir = dir, dir
 	db, err := badger.Open(options)
 	if err != nil {
 		panic(err)
@@ -72,13 +72,13 @@ func (c *Cluster) StopServer(id uint64)    { c.simulator.StopStore(id) }
 func (c *Cluster) AddFilter(filter Filter) { c.simulator.trans.AddFilter(filter) }
 func (c *Cluster) ClearFilters()           { c.simulator.trans.ClearFilters() }
 
-// Request asks all stores until one answers.
+// Request tries each store until one responds.
 func (c *Cluster) Request(command string) string {
 	for try := 0; try < 100; try++ {
 		for id := range c.engines {
-			answer, _ := c.simulator.CallCommandOnStore(id, command, 500*time.Millisecond)
-			if answer != nil {
-				return string(answer)
+			response, _ := c.simulator.CallCommandOnStore(id, command, 500*time.Millisecond)
+			if response != nil {
+				return string(response)
 			}
 		}
 		time.Sleep(50 * time.Millisecond)
@@ -96,7 +96,7 @@ func (c *Cluster) Get(key []byte) []byte { return c.GetCF("default", key) }
 
 func (c *Cluster) GetCF(_ string, key []byte) []byte { return []byte(c.Request(string(key))) }
 
-// Scan reads keys of one letter.
+// Scan reads the single-byte keys in [start, end).
 func (c *Cluster) Scan(start, end []byte) [][]byte {
 	var values [][]byte
 	for key := start[0]; key < end[0]; key++ {
@@ -109,6 +109,6 @@ func (c *Cluster) Scan(start, end []byte) [][]byte {
 
 func (c *Cluster) MustGet(key, value []byte) {
 	if got := c.Get(key); string(got) != string(value) {
-		panic(fmt.Sprintf("%s is %q, and not %q", key, got, value))
+		panic(fmt.Sprintf("%s: got %q, want %q", key, got, value))
 	}
 }

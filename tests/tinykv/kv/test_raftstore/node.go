@@ -11,12 +11,12 @@ import (
 	"tinykv/proto/pkg/raft_serverpb"
 )
 
-// A Filter says which messages pass.
+// A Filter decides which messages are delivered.
 type Filter interface {
 	Before(message *raft_serverpb.RaftMessage) bool
 }
 
-// A PartitionFilter cuts two groups of stores from each other.
+// A PartitionFilter drops all messages between two groups of stores.
 type PartitionFilter struct{ s1, s2 []uint64 }
 
 func (f *PartitionFilter) Before(message *raft_serverpb.RaftMessage) bool {
@@ -54,7 +54,7 @@ func (t *MockTransport) Send(message *raft_serverpb.RaftMessage) error {
 	defer t.RUnlock()
 	for _, filter := range t.filters {
 		if !filter.Before(message) {
-			log.Infof("a filter drops a message")
+			log.Infof("message dropped by a filter")
 			return fmt.Errorf("message %+v is dropped", message)
 		}
 	}
@@ -86,7 +86,7 @@ func (c *NodeSimulator) StopStore(id uint64) {
 	store.Stop()
 }
 
-var errNoAnswer = errors.New("the store does not answer")
+var errNoResponse = errors.New("no response from the store")
 
 func (c *NodeSimulator) CallCommandOnStore(store uint64, command string,
 	timeout time.Duration) ([]byte, error) {
@@ -94,16 +94,16 @@ func (c *NodeSimulator) CallCommandOnStore(store uint64, command string,
 	to := c.trans.routers[store]
 	c.trans.RUnlock()
 	if to == nil {
-		return nil, errNoAnswer
+		return nil, errNoResponse
 	}
 	request := raftstore.Request{Region: 1, Command: command, Answer: make(chan string, 1)}
 	to.Receive(request)
 	select {
-	case answer, ok := <-request.Answer:
+	case response, ok := <-request.Answer:
 		if ok {
-			return []byte(answer), nil
+			return []byte(response), nil
 		}
 	case <-time.After(timeout):
 	}
-	return nil, errNoAnswer
+	return nil, errNoResponse
 }

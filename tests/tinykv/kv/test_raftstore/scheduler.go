@@ -7,7 +7,7 @@ import (
 	"tinykv/proto/pkg/metapb"
 )
 
-// A MockSchedulerClient knows the newest state of each region. It sends each operator once.
+// A MockSchedulerClient tracks the latest state of each region. It sends each operator once.
 type MockSchedulerClient struct {
 	regions   []*metapb.Region
 	transport *MockTransport
@@ -47,16 +47,16 @@ func (m *MockSchedulerClient) RegionChanged(region *metapb.Region) {
 		}
 		if region.Changes() > old.Changes() {
 			m.regions[i] = region
-			m.tellMissing(old, region, region)
-			m.tellMissing(region, old, region)
+			m.notifyMissingStores(old, region, region)
+			m.notifyMissingStores(region, old, region)
 		}
 		return
 	}
 	m.regions = append(m.regions, region)
 }
 
-// tellMissing sends a region to the stores of "one" that "other" lacks.
-func (m *MockSchedulerClient) tellMissing(one, other, region *metapb.Region) {
+// notifyMissingStores sends a region to the stores that have a peer in one but not in other.
+func (m *MockSchedulerClient) notifyMissingStores(one, other, region *metapb.Region) {
 	for _, peer := range one.Peers {
 		if other.PeerOn(peer.StoreId) == nil {
 			m.send(peer.StoreId, raftstore.Membership{Region: region})
@@ -72,7 +72,7 @@ func (m *MockSchedulerClient) RemovePeer(region uint64, peer *metapb.Peer) {
 	m.changeMembers(region, peer.StoreId)
 }
 
-// changeMembers replaces the peer on a store. It asks all peers, and only a leader proposes it.
+// changeMembers replaces the peer on a store. All peers get the request; only the leader proposes.
 func (m *MockSchedulerClient) changeMembers(id, store uint64, peers ...*metapb.Peer) {
 	old, _, _ := m.GetRegionByID(context.TODO(), id)
 	region, epoch := *old, *old.RegionEpoch
@@ -93,8 +93,8 @@ func (m *MockSchedulerClient) TransferLeader(region uint64, peer *metapb.Peer) {
 	m.send(peer.StoreId, raftstore.Campaign{Region: region})
 }
 
-func (m *MockSchedulerClient) send(to uint64, what interface{}) {
+func (m *MockSchedulerClient) send(to uint64, event interface{}) {
 	if store := m.transport.routers[to]; store != nil {
-		store.Receive(what)
+		store.Receive(event)
 	}
 }

@@ -32,17 +32,17 @@ func TestPersistPartition2B(t *testing.T) {
 		c.MustGet(key, []byte("a"))
 	}
 	if values := c.Scan([]byte("1"), []byte("4")); len(values) != 3 {
-		t.Fatalf("a scan gives %q", values)
+		t.Fatalf("scan returned %q, want 3 values", values)
 	}
 }
 
-// TestSnapshotFile2C moves rows from one store to another as the course does: in a file that gets
-// its name when it is complete.
+// TestSnapshotFile2C moves rows from one store to another as the course does: in a file that is
+// renamed once it is complete.
 func TestSnapshotFile2C(t *testing.T) {
 	c := NewTestCluster(2, config.NewTestConfig())
-	folder, err := ioutil.TempDir("", "snap")
+	dir, err := ioutil.TempDir("", "snap")
 	check(t, err)
-	name := filepath.Join(folder, "rows")
+	name := filepath.Join(dir, "rows")
 	file, err := os.Create(name + ".tmp")
 	check(t, err)
 	builder := table.NewExternalTableBuilder(file, nil, badger.DefaultOptions.TableBuilderOptions)
@@ -50,7 +50,7 @@ func TestSnapshotFile2C(t *testing.T) {
 	check(t, builder.Finish())
 	check(t, file.Close())
 	check(t, os.Rename(name+".tmp", name))
-	found, err := ioutil.ReadDir(folder)
+	found, err := ioutil.ReadDir(dir)
 	check(t, err)
 	if len(found) != 1 || found[0].Name() != "rows" || found[0].Size() == 0 {
 		t.Fatalf("wrong files: %v", found)
@@ -63,9 +63,9 @@ func TestSnapshotFile2C(t *testing.T) {
 		_, err := txn.Get([]byte("moved"))
 		return err
 	}))
-	check(t, os.RemoveAll(folder))
+	check(t, os.RemoveAll(dir))
 	if _, err := os.Stat(name); !os.IsNotExist(err) {
-		t.Fatalf("the file is still there: %v", err)
+		t.Fatalf("file still exists after removal: %v", err)
 	}
 }
 

@@ -1,9 +1,9 @@
-// Package wire writes values as protocol buffers do.
+// Package wire implements a subset of the protobuf wire format.
 package wire
 
 import "encoding/binary"
 
-// Number adds a field with a number. Fields that are 0 are left out.
+// Number appends a varint field, unless its value is 0.
 func Number(to []byte, field int, value uint64) []byte {
 	if value == 0 {
 		return to
@@ -11,7 +11,7 @@ func Number(to []byte, field int, value uint64) []byte {
 	return varint(varint(to, uint64(field)<<3), value)
 }
 
-// Bytes adds a field with bytes, or with a message.
+// Bytes appends a length-delimited field, unless it is empty.
 func Bytes(to []byte, field int, value []byte) []byte {
 	if len(value) == 0 {
 		return to

@@ -6,35 +6,35 @@ use types::raft::LogIndex;
 use crate::replica::Replica;
 use crate::violation::{CheckResult, Invariant};
 
-pub(crate) fn truncated(replica: &Replica, from: LogIndex) -> CheckResult {
-    keeps(replica, from, "truncated its own log")
+pub(crate) fn check_truncate(replica: &Replica, from: LogIndex) -> CheckResult {
+    check_not_leader(replica, from, "truncated its own log")
 }
 
-pub(crate) fn restored(replica: &Replica, last: LogIndex) -> CheckResult {
-    keeps(replica, last, "replaced its own log with a snapshot")
+pub(crate) fn check_restore(replica: &Replica, last: LogIndex) -> CheckResult {
+    check_not_leader(replica, last, "replaced its own log with a snapshot")
 }
 
 /// Checks that a leader appends only after its last entry.
-pub(crate) fn appended(replica: &Replica, first: LogIndex) -> CheckResult {
+pub(crate) fn check_append(replica: &Replica, first: LogIndex) -> CheckResult {
     if first > replica.log.last_index() {
         return Ok(());
     }
-    keeps(replica, first, "overwrote its own log")
+    check_not_leader(replica, first, "overwrote its own log")
 }
 
-fn keeps(replica: &Replica, index: LogIndex, what: &str) -> CheckResult {
-    if !replica.leads() {
+fn check_not_leader(replica: &Replica, index: LogIndex, action: &str) -> CheckResult {
+    if !replica.is_leader() {
         return Ok(());
     }
     let (peer, term, last) = (replica.peer, replica.term, replica.log.last());
-    let message = format!("{peer}, the leader of {term} with a log up to {last}, {what}");
+    let message = format!("{peer}, the leader of {term} with a log up to {last}, {action}");
     Err(replica.failure(Invariant::LeaderAppendOnly, index, message))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::test_cluster::{TestCluster, at, brief, broken, index};
+    use crate::test_cluster::{TestCluster, at, brief, expect_violation, index};
     use types::raft::{EntryKind, RaftFact};
 
     #[test]
@@ -55,7 +55,7 @@ mod tests {
         let last = cluster.append(1, EntryKind::Normal);
         let from = index(last);
         assert_eq!(
-            broken(cluster.raft(1, RaftFact::ConflictsDeleted { from })),
+            expect_violation(cluster.raft(1, RaftFact::ConflictsDeleted { from })),
             Invariant::LeaderAppendOnly
         );
     }
@@ -66,7 +66,7 @@ mod tests {
         let last = cluster.append(1, EntryKind::Normal);
         let again = brief(last, 1, EntryKind::Normal);
         assert_eq!(
-            broken(cluster.appended(1, &[again], 0)),
+            expect_violation(cluster.report_append(1, &[again], 0)),
             Invariant::LeaderAppendOnly
         );
     }
@@ -79,7 +79,7 @@ mod tests {
             prefix_hash: 0,
         };
         assert_eq!(
-            broken(cluster.raft(1, restored)),
+            expect_violation(cluster.raft(1, restored)),
             Invariant::LeaderAppendOnly
         );
     }

@@ -6,7 +6,7 @@ use crate::replica::{Replica, Start};
 use crate::violation::{CheckResult, Invariant};
 
 /// Checks a restarted peer against `before`, its state before the restart.
-pub(crate) fn restarted(before: &Replica, start: &Start<'_>) -> CheckResult {
+pub(crate) fn check_restart(before: &Replica, start: &Start<'_>) -> CheckResult {
     let disk = &before.disk;
     let (last, durable) = (start.last(), disk.log.last());
     let message = if last.index > durable.index {
@@ -22,22 +22,22 @@ pub(crate) fn restarted(before: &Replica, start: &Start<'_>) -> CheckResult {
     } else {
         return Ok(());
     };
-    Err(before.failure(Invariant::BatchWhole, last.index, message))
+    Err(before.failure(Invariant::AtomicBatch, last.index, message))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::test_cluster::{TestCluster, broken};
+    use crate::test_cluster::{TestCluster, expect_violation};
     use types::raft::EntryKind;
 
     #[test]
     fn detects_unpersisted_entry_after_restart() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
-        let mut honest = cluster.clone();
-        honest.restart(1);
-        let planted = cluster.restart_with_all(1);
-        assert_eq!(broken(planted), Invariant::BatchWhole);
+        let mut correct = cluster.clone();
+        correct.restart(1);
+        let invalid = cluster.restart_with_unpersisted_log(1);
+        assert_eq!(expect_violation(invalid), Invariant::AtomicBatch);
     }
 }

@@ -9,18 +9,18 @@ use crate::replica::{Replica, Start};
 use crate::violation::{CheckResult, FailedCheck, Invariant, failure};
 
 /// Checks a peer's newly committed entries against the ledger and records them.
-pub(crate) fn committed(replica: &Replica, to: LogIndex, ledger: &mut Ledger) -> CheckResult {
+pub(crate) fn check_commit(replica: &Replica, to: LogIndex, ledger: &mut Ledger) -> CheckResult {
     let begin = replica.commit.max(replica.log.truncated().index.prev());
-    agree(&replica.log, begin.next(), to, ledger)
+    record_commits(&replica.log, begin.next(), to, ledger)
 }
 
 /// Checks the committed entries loaded from disk against the ledger and records them.
-pub(crate) fn started(start: &Start<'_>, ledger: &mut Ledger) -> CheckResult {
+pub(crate) fn check_start(start: &Start<'_>, ledger: &mut Ledger) -> CheckResult {
     let commit = start.hard_state.commit;
     let mut index = start.truncated.index.max(LogIndex::new(1));
     while index <= commit {
         if let Some(term) = start.term(index) {
-            enter(LogPosition { index, term }, ledger)?;
+            record_commit(LogPosition { index, term }, ledger)?;
         }
         index = index.next();
     }
@@ -30,14 +30,14 @@ pub(crate) fn started(start: &Start<'_>, ledger: &mut Ledger) -> CheckResult {
 /// Checks that a truncation removes only uncommitted entries. As an exception, a peer whose term is
 /// lower than the term in which an entry was committed may delete it at the request of a stale
 /// leader.
-pub(crate) fn truncated(replica: &Replica, from: LogIndex, ledger: &Ledger) -> CheckResult {
+pub(crate) fn check_truncate(replica: &Replica, from: LogIndex, ledger: &Ledger) -> CheckResult {
     let by = ledger.committed_before(replica.term.next());
-    let is_settled = by.is_some_and(|by| from <= by.index);
+    let is_committed = by.is_some_and(|by| from <= by.index);
     let committed = ledger.committed(from);
     let is_held = committed.is_some() && committed == replica.log.term(from);
     let message = if from <= replica.commit {
         format!("had committed up to {}", replica.commit)
-    } else if is_settled && is_held {
+    } else if is_committed && is_held {
         format!("had an entry there that was committed by {}", replica.term)
     } else {
         return Ok(());
@@ -53,7 +53,7 @@ pub(crate) fn check_committed(replica: &Replica, at: LogPosition, ledger: &Ledge
     }
     match ledger.committed(at.index) {
         Some(term) if term == at.term => Ok(()),
-        Some(term) => Err(contradiction(at, term)),
+        Some(term) => Err(conflict_failure(at, term)),
         None => {
             let message = format!(
                 "{} has a snapshot or a compacted log up to {at}, which was never committed",
@@ -66,7 +66,7 @@ pub(crate) fn check_committed(replica: &Replica, at: LogPosition, ledger: &Ledge
 
 /// Returns the last committed entry on disk that must survive the next write. Entries that were
 /// legitimately truncated in memory may also be truncated on disk.
-pub(crate) fn durable(replica: &Replica, ledger: &Ledger) -> Option<LogPosition> {
+pub(crate) fn last_durable_commit(replica: &Replica, ledger: &Ledger) -> Option<LogPosition> {
     let disk = &replica.disk;
     let held = |index: LogIndex| {
         let index = replica.cut.map_or(index, |cut| index.min(cut.prev()));
@@ -77,8 +77,9 @@ pub(crate) fn durable(replica: &Replica, ledger: &Ledger) -> Option<LogPosition>
     held(disk.log.last_index().min(ledger.commit())).or_else(|| held(disk.hard_state.commit))
 }
 
-/// Checks that a disk write kept `before`, the entry that [`durable`] returned before the write.
-pub(crate) fn kept(replica: &Replica, before: Option<LogPosition>) -> CheckResult {
+/// Checks that a disk write kept `before`, the entry that [`last_durable_commit`] returned before
+/// the write.
+pub(crate) fn check_retained(replica: &Replica, before: Option<LogPosition>) -> CheckResult {
     match before {
         Some(at) if !replica.disk.log.holds(at) => {
             let message = format!("the disk of {} lost the committed entry {at}", replica.peer);
@@ -88,24 +89,29 @@ pub(crate) fn kept(replica: &Replica, before: Option<LogPosition>) -> CheckResul
     }
 }
 
-fn agree(log: &LogMirror, from: LogIndex, to: LogIndex, ledger: &mut Ledger) -> CheckResult {
+fn record_commits(
+    log: &LogMirror,
+    from: LogIndex,
+    to: LogIndex,
+    ledger: &mut Ledger,
+) -> CheckResult {
     let mut index = from;
     while index <= to {
         if let Some(term) = log.term(index) {
-            enter(LogPosition { index, term }, ledger)?;
+            record_commit(LogPosition { index, term }, ledger)?;
         }
         index = index.next();
     }
     Ok(())
 }
 
-fn enter(at: LogPosition, ledger: &mut Ledger) -> CheckResult {
+fn record_commit(at: LogPosition, ledger: &mut Ledger) -> CheckResult {
     ledger
         .commit_entry(at)
-        .map_err(|term| contradiction(at, term))
+        .map_err(|term| conflict_failure(at, term))
 }
 
-fn contradiction(at: LogPosition, committed: types::raft::Term) -> FailedCheck {
+fn conflict_failure(at: LogPosition, committed: types::raft::Term) -> FailedCheck {
     let message = format!(
         "{at} is considered committed, but the entry from {committed} was committed at that index"
     );
@@ -116,11 +122,11 @@ fn contradiction(at: LogPosition, committed: types::raft::Term) -> FailedCheck {
 mod tests {
     use super::*;
     use crate::observation::{DiskChange, LogChange};
-    use crate::test_cluster::{TestCluster, at, brief, broken, index};
+    use crate::test_cluster::{TestCluster, at, brief, expect_violation, index};
     use types::raft::{EntryKind, MessageBody, RaftFact, Snapshot};
 
     /// Peer 3 has an entry 4 of term 2 on disk. The committed entry 4 has term 3.
-    fn with_a_stale_tail() -> TestCluster {
+    fn cluster_with_stale_tail() -> TestCluster {
         let mut cluster = TestCluster::settled();
         cluster.elect(3, 2, &[2]);
         cluster.append(3, EntryKind::NoOp);
@@ -132,20 +138,20 @@ mod tests {
 
     #[test]
     fn stale_uncommitted_tail_may_be_truncated() {
-        let mut cluster = with_a_stale_tail();
+        let mut cluster = cluster_with_stale_tail();
         cluster.restart(3);
         cluster.follow_leader(3, 1, 3);
         cluster.write(1, &[2, 3], EntryKind::Normal);
         cluster.persist(3);
         cluster.restart(3);
-        assert_eq!(cluster.commit_of(3), 5);
+        assert_eq!(cluster.commit_index(3), 5);
     }
 
     /// Peers 1 and 2 have an entry 2 of term 2. Peer 3 led term 3 without it, and its own entry 2
     /// has not reached peer 1 yet. Peer 2 leads term 4 and has committed the entry of term 2. Peer
     /// 1 does not know this.
-    fn with_a_late_leader() -> TestCluster {
-        let mut cluster = TestCluster::of(5);
+    fn cluster_with_stale_leader() -> TestCluster {
+        let mut cluster = TestCluster::new(5);
         cluster.elect(1, 1, &[2, 3, 4, 5]);
         cluster.write(1, &[2, 3, 4, 5], EntryKind::NoOp);
         cluster.elect(1, 2, &[2, 3]);
@@ -162,9 +168,9 @@ mod tests {
 
     #[test]
     fn peer_in_older_term_may_truncate_committed_entry() {
-        let mut cluster = with_a_late_leader();
+        let mut cluster = cluster_with_stale_leader();
         cluster.follow_leader(1, 3, 3);
-        cluster.copy(3, 1);
+        cluster.copy_log(3, 1);
         cluster.enter_term(1, 4);
         cluster.persist(1);
         cluster.replicate(2, 1);
@@ -174,20 +180,20 @@ mod tests {
 
     #[test]
     fn detects_truncation_in_committing_term() {
-        let mut cluster = with_a_late_leader();
+        let mut cluster = cluster_with_stale_leader();
         cluster.enter_term(1, 4);
         let truncated = RaftFact::ConflictsDeleted { from: index(2) };
         assert_eq!(
-            broken(cluster.raft(1, truncated)),
+            expect_violation(cluster.raft(1, truncated)),
             Invariant::CommittedImmutable
         );
     }
 
     #[test]
     fn detects_disk_truncating_more_than_memory() {
-        let mut cluster = with_a_late_leader();
+        let mut cluster = cluster_with_stale_leader();
         cluster.follow_leader(1, 3, 3);
-        cluster.copy(3, 1);
+        cluster.copy_log(3, 1);
         let change = DiskChange {
             log: Some(LogChange {
                 from: index(1),
@@ -196,16 +202,16 @@ mod tests {
             ..DiskChange::default()
         };
         assert_eq!(
-            broken(cluster.disk(1, change)),
+            expect_violation(cluster.report_disk_write(1, change)),
             Invariant::CommittedImmutable
         );
     }
 
     #[test]
     fn detects_truncation_after_disk_catches_up() {
-        let mut cluster = with_a_late_leader();
+        let mut cluster = cluster_with_stale_leader();
         cluster.follow_leader(1, 3, 3);
-        cluster.copy(3, 1);
+        cluster.copy_log(3, 1);
         cluster.persist(1);
         cluster.enter_term(1, 4);
         cluster.replicate(2, 1);
@@ -217,26 +223,29 @@ mod tests {
             ..DiskChange::default()
         };
         assert_eq!(
-            broken(cluster.disk(1, change)),
+            expect_violation(cluster.report_disk_write(1, change)),
             Invariant::CommittedImmutable
         );
     }
 
     #[test]
     fn detects_conflicting_commit() {
-        let mut cluster = with_a_stale_tail();
+        let mut cluster = cluster_with_stale_tail();
         assert_eq!(
-            broken(cluster.followed(3, 4)),
+            expect_violation(cluster.report_follower_commit(3, 4)),
             Invariant::CommittedImmutable
         );
     }
 
     #[test]
     fn detects_conflicting_commit_on_restart() {
-        let mut cluster = with_a_stale_tail();
+        let mut cluster = cluster_with_stale_tail();
         cluster.peer_mut(3).hard_state.commit = index(4);
         cluster.persist(3);
-        assert_eq!(broken(cluster.start(3)), Invariant::CommittedImmutable);
+        assert_eq!(
+            expect_violation(cluster.start(3)),
+            Invariant::CommittedImmutable
+        );
     }
 
     #[test]
@@ -244,7 +253,7 @@ mod tests {
         let mut cluster = TestCluster::settled();
         let truncated = RaftFact::ConflictsDeleted { from: index(3) };
         assert_eq!(
-            broken(cluster.raft(2, truncated)),
+            expect_violation(cluster.raft(2, truncated)),
             Invariant::CommittedImmutable
         );
     }
@@ -260,7 +269,7 @@ mod tests {
             ..DiskChange::default()
         };
         assert_eq!(
-            broken(cluster.disk(2, change)),
+            expect_violation(cluster.report_disk_write(2, change)),
             Invariant::CommittedImmutable
         );
     }
@@ -278,7 +287,9 @@ mod tests {
             }),
             ..DiskChange::default()
         };
-        cluster.disk(2, change).expect("the same entries");
+        cluster
+            .report_disk_write(2, change)
+            .expect("rewriting identical entries should pass");
     }
 
     #[test]
@@ -290,7 +301,7 @@ mod tests {
             prefix_hash: 0,
         };
         assert_eq!(
-            broken(cluster.clone().raft(3, restored)),
+            expect_violation(cluster.clone().raft(3, restored)),
             Invariant::CommittedImmutable
         );
         let snapshot = Snapshot {
@@ -302,7 +313,7 @@ mod tests {
             snapshot: Box::new(snapshot),
         };
         assert_eq!(
-            broken(cluster.sent(1, 3, 1, body)),
+            expect_violation(cluster.send(1, 3, 1, body)),
             Invariant::CommittedImmutable
         );
     }

@@ -20,7 +20,11 @@ impl Leaders {
     /// Records that `store` became leader of `term`, and returns whether leadership moved to a
     /// different store. Even the same store cannot win a term twice: a leader that steps down needs
     /// a new term.
-    pub(crate) fn elect(&mut self, store: StoreId, term: Term) -> Result<bool, FailedCheck> {
+    pub(crate) fn record_election(
+        &mut self,
+        store: StoreId,
+        term: Term,
+    ) -> Result<bool, FailedCheck> {
         if let Some(first) = self.by_term.insert(term, store) {
             return Err(failure(
                 Invariant::ElectionSafety,
@@ -33,7 +37,7 @@ impl Leaders {
         Ok(before.is_some_and(|before| before != store))
     }
 
-    pub(crate) fn of(&self, term: Term) -> Option<StoreId> {
+    pub(crate) fn leader_of(&self, term: Term) -> Option<StoreId> {
         self.by_term.get(&term).copied()
     }
 
@@ -45,7 +49,7 @@ impl Leaders {
 }
 
 /// Checks that a quorum of voters elected the new leader. Learners do not count.
-pub(crate) fn by_majority(replica: &Replica, term: Term) -> CheckResult {
+pub(crate) fn check_vote_quorum(replica: &Replica, term: Term) -> CheckResult {
     let yes = |peer| replica.votes.contains(&(peer, true));
     match replica.applied_config.membership() {
         Some(membership) if is_quorum(membership, yes) => Ok(()),
@@ -80,19 +84,19 @@ pub(crate) fn by_majority(replica: &Replica, term: Term) -> CheckResult {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::test_cluster::{TestCluster, broken, peer, voters};
+    use crate::test_cluster::{TestCluster, expect_violation, peer, voters};
     use types::raft::{ConfState, Role};
 
     #[test]
     fn delayed_election_in_older_term_is_allowed() {
-        let mut cluster = TestCluster::of(5);
+        let mut cluster = TestCluster::new(5);
         cluster.campaign(1, 1);
         cluster.grant(4, 1, 1);
         cluster.elect(2, 2, &[3, 5]);
         cluster.grant(3, 2, 2);
         cluster
-            .vote_counted(1, 5)
-            .expect("a vote that was long on its way");
+            .count_vote(1, 5)
+            .expect("a delayed vote should count");
         cluster.win(1, 1);
         assert_eq!(cluster.checker.counts().leaders, 2);
         assert_eq!(cluster.checker.counts().leader_changes, 1);
@@ -105,7 +109,9 @@ mod tests {
         cluster.elect(3, 3, &[1, 2]);
         cluster.restart(2);
         cluster.restart(1);
-        let violation = cluster.role(1, Role::Leader, 3).expect_err("3 won it");
+        let violation = cluster
+            .report_role(1, Role::Leader, 3)
+            .expect_err("peer 3 already won term 3");
         assert_eq!(violation.invariant, Invariant::ElectionSafety);
         assert!(
             violation.to_string().contains("S1 became leader of T3"),
@@ -117,10 +123,10 @@ mod tests {
     fn detects_same_store_winning_term_twice() {
         let mut cluster = TestCluster::settled();
         cluster
-            .role(1, Role::Follower, 1)
-            .expect("no quorum was heard");
+            .report_role(1, Role::Follower, 1)
+            .expect("a leader may step down");
         assert_eq!(
-            broken(cluster.role(1, Role::Leader, 1)),
+            expect_violation(cluster.report_role(1, Role::Leader, 1)),
             Invariant::ElectionSafety
         );
     }
@@ -129,19 +135,21 @@ mod tests {
     fn detects_election_without_joint_quorum() {
         let mut cluster = TestCluster::settled();
         for new_peer in [4, 5] {
-            cluster.start(new_peer).expect("it holds nothing");
+            cluster
+                .start(new_peer)
+                .expect("an empty peer is always valid");
             cluster.follow_leader(new_peer, 1, 1);
         }
         let joint = ConfState {
             outgoing: voters(&[1, 2, 3]).voters,
             ..voters(&[1, 4, 5])
         };
-        cluster.change(1, &[2, 3], &joint);
+        cluster.change_membership(1, &[2, 3], &joint);
         cluster.campaign(1, 2);
         cluster.grant(2, 1, 2);
         cluster.grant(3, 1, 2);
         assert_eq!(
-            broken(cluster.clone().role(1, Role::Leader, 2)),
+            expect_violation(cluster.clone().report_role(1, Role::Leader, 2)),
             Invariant::ElectionSafety
         );
         cluster.grant(4, 1, 2);
@@ -150,25 +158,25 @@ mod tests {
 
     #[test]
     fn detects_election_by_tie_or_learner_vote() {
-        let mut cluster = TestCluster::of(4);
+        let mut cluster = TestCluster::new(4);
         cluster.campaign(1, 1);
         cluster.grant(2, 1, 1);
         assert_eq!(
-            broken(cluster.role(1, Role::Leader, 1)),
+            expect_violation(cluster.report_role(1, Role::Leader, 1)),
             Invariant::ElectionSafety
         );
         let mut cluster = TestCluster::settled();
-        cluster.start(4).expect("it holds nothing");
+        cluster.start(4).expect("an empty peer is always valid");
         cluster.follow_leader(4, 1, 1);
         let learning = ConfState {
             learners: vec![peer(4)],
             ..voters(&[1, 2, 3])
         };
-        cluster.change(1, &[2, 3], &learning);
+        cluster.change_membership(1, &[2, 3], &learning);
         cluster.campaign(1, 2);
         cluster.grant(4, 1, 2);
         assert_eq!(
-            broken(cluster.role(1, Role::Leader, 2)),
+            expect_violation(cluster.report_role(1, Role::Leader, 2)),
             Invariant::ElectionSafety
         );
     }

@@ -11,25 +11,25 @@ use crate::replica::Replica;
 use crate::violation::{CheckResult, Invariant, failure};
 
 /// Checks that the new leader of `term` has all entries committed in earlier terms.
-pub(crate) fn elected(replica: &Replica, term: Term, ledger: &Ledger) -> CheckResult {
+pub(crate) fn check_election(replica: &Replica, term: Term, ledger: &Ledger) -> CheckResult {
     match ledger.committed_before(term) {
-        Some(committed) => holds(replica, term, committed),
+        Some(committed) => check_has_entry(replica, term, committed),
         None => Ok(()),
     }
 }
 
 /// Checks that existing leaders of later terms have the entry just committed in `term`.
-pub(crate) fn committed<'a>(
+pub(crate) fn check_commit<'a>(
     replicas: impl Iterator<Item = &'a Replica>,
     term: Term,
     committed: LogPosition,
 ) -> CheckResult {
     replicas
-        .filter(|replica| replica.leads() && replica.term > term)
-        .try_for_each(|replica| holds(replica, replica.term, committed))
+        .filter(|replica| replica.is_leader() && replica.term > term)
+        .try_for_each(|replica| check_has_entry(replica, replica.term, committed))
 }
 
-fn holds(replica: &Replica, term: Term, committed: LogPosition) -> CheckResult {
+fn check_has_entry(replica: &Replica, term: Term, committed: LogPosition) -> CheckResult {
     if replica.log.holds(committed) {
         return Ok(());
     }
@@ -49,7 +49,7 @@ fn holds(replica: &Replica, term: Term, committed: LogPosition) -> CheckResult {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::test_cluster::{TestCluster, broken};
+    use crate::test_cluster::{TestCluster, expect_violation};
     use types::raft::{EntryKind, Role};
 
     #[test]
@@ -64,13 +64,13 @@ mod tests {
 
     #[test]
     fn delayed_leader_may_lack_later_commits() {
-        let mut cluster = TestCluster::of(3);
+        let mut cluster = TestCluster::new(3);
         cluster.campaign(1, 1);
         cluster.elect(2, 2, &[3]);
         cluster.write(2, &[3], EntryKind::NoOp);
         cluster
-            .vote_counted(1, 3)
-            .expect("a vote that was long on its way");
+            .count_vote(1, 3)
+            .expect("a delayed vote should count");
         cluster.win(1, 1);
         assert_eq!(cluster.last(1), 0);
     }
@@ -85,8 +85,8 @@ mod tests {
         cluster.campaign(3, 2);
         cluster.grant(2, 3, 2);
         let violation = cluster
-            .role(3, Role::Leader, 2)
-            .expect_err("it lacks entry 4");
+            .report_role(3, Role::Leader, 2)
+            .expect_err("the new leader lacks entry 4");
         assert_eq!(violation.invariant, Invariant::LeaderCompleteness);
         assert_eq!(violation.index.get(), last);
     }
@@ -100,7 +100,7 @@ mod tests {
         cluster.replicate(1, 2);
         cluster.elect(3, 2, &[2]);
         assert_eq!(
-            broken(cluster.counted(1, last)),
+            expect_violation(cluster.report_quorum_commit(1, last)),
             Invariant::LeaderCompleteness
         );
     }

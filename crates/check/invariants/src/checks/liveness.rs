@@ -10,27 +10,27 @@ use crate::ledger::Ledger;
 use crate::replica::Replica;
 use crate::violation::{CheckResult, FailedCheck, Invariant};
 
-/// Checks that the running, connected replicas in `core` have converged. `written` is the index of
+/// Checks that the running, connected `replicas` have converged. `written` is the index of
 /// the new write.
-pub(crate) fn converged(
-    core: &[&Replica],
+pub(crate) fn check_converged(
+    replicas: &[&Replica],
     written: LogIndex,
     ledger: &Ledger,
     applied: &AppliedHashes,
 ) -> CheckResult {
-    let Some(leader) = core.iter().find(|replica| replica.leads()) else {
-        return match core.first() {
-            Some(replica) => Err(stuck(replica, "there is no leader".to_owned())),
+    let Some(leader) = replicas.iter().find(|replica| replica.is_leader()) else {
+        return match replicas.first() {
+            Some(replica) => Err(liveness_failure(replica, "there is no leader".to_owned())),
             None => Ok(()),
         };
     };
-    left_joint(leader)?;
-    is_committed_to_its_end(leader)?;
-    for replica in core {
-        follows(replica, leader)?;
-        equal_log(replica, leader, ledger)?;
-        equal_data(replica, leader, applied)?;
-        left_joint(replica)?;
+    check_not_joint(leader)?;
+    check_fully_committed(leader)?;
+    for replica in replicas {
+        check_follows_leader(replica, leader)?;
+        check_equal_log(replica, leader, ledger)?;
+        check_equal_data(replica, leader, applied)?;
+        check_not_joint(replica)?;
     }
     let is_written = leader.commit >= written && ledger.commit() >= written;
     if is_written {
@@ -40,19 +40,19 @@ pub(crate) fn converged(
             "{written} is not committed; the commit index is {}",
             leader.commit
         );
-        Err(stuck(leader, message))
+        Err(liveness_failure(leader, message))
     }
 }
 
 /// Reports an expected member of the group that never started.
-pub(crate) fn missing(store: StoreId, other: Option<&Replica>) -> CheckResult {
+pub(crate) fn report_missing(store: StoreId, other: Option<&Replica>) -> CheckResult {
     match other {
-        Some(replica) => Err(stuck(replica, format!("{store} never started"))),
+        Some(replica) => Err(liveness_failure(replica, format!("{store} never started"))),
         None => Ok(()),
     }
 }
 
-fn follows(replica: &Replica, leader: &Replica) -> CheckResult {
+fn check_follows_leader(replica: &Replica, leader: &Replica) -> CheckResult {
     let is_same = replica.store == leader.store;
     let follows = replica.role == Role::Follower && replica.leader == Some(leader.peer);
     if replica.term == leader.term && (is_same || follows) {
@@ -62,10 +62,10 @@ fn follows(replica: &Replica, leader: &Replica) -> CheckResult {
         "{} is a {:?} of {}, {} leads {}",
         replica.peer, replica.role, replica.term, leader.peer, leader.term
     );
-    Err(stuck(replica, message))
+    Err(liveness_failure(replica, message))
 }
 
-fn equal_log(replica: &Replica, leader: &Replica, ledger: &Ledger) -> CheckResult {
+fn check_equal_log(replica: &Replica, leader: &Replica, ledger: &Ledger) -> CheckResult {
     let ends = |replica: &Replica| (replica.log.last(), replica.commit);
     let (own, leaders) = (ends(replica), ends(leader));
     if own != leaders {
@@ -73,12 +73,12 @@ fn equal_log(replica: &Replica, leader: &Replica, ledger: &Ledger) -> CheckResul
             "{} has a log up to {} and committed {}, {} has {} and {}",
             replica.peer, own.0, own.1, leader.peer, leaders.0, leaders.1
         );
-        return Err(stuck(replica, message));
+        return Err(liveness_failure(replica, message));
     }
     let LogPosition { index, .. } = own.0;
     // Equal last entries imply equal logs (R3), but only if a prefix hash was reported.
     if index > LogIndex::ZERO && own.1 == index && ledger.prefix_hash(own.0) == 0 {
-        return Err(stuck(
+        return Err(liveness_failure(
             replica,
             format!("no hash was reported for the log up to {}", own.0),
         ));
@@ -88,28 +88,28 @@ fn equal_log(replica: &Replica, leader: &Replica, ledger: &Ledger) -> CheckResul
 
 /// Requires a fully committed log. An uncommitted entry may be a membership change, and the set of
 /// required peers is unknown until it is applied.
-fn is_committed_to_its_end(leader: &Replica) -> CheckResult {
+fn check_fully_committed(leader: &Replica) -> CheckResult {
     let last = leader.log.last();
     if last.index == leader.commit {
         return Ok(());
     }
     let (peer, commit) = (leader.peer, leader.commit);
     let message = format!("{peer} has a log up to {last} and committed only {commit}");
-    Err(stuck(leader, message))
+    Err(liveness_failure(leader, message))
 }
 
-fn equal_data(replica: &Replica, leader: &Replica, applied: &AppliedHashes) -> CheckResult {
+fn check_equal_data(replica: &Replica, leader: &Replica, applied: &AppliedHashes) -> CheckResult {
     let (own, leaders) = (replica.applied, leader.applied);
     if own != leader.commit || own != leaders {
         let message = format!(
             "{} applied {own} and {} applied {leaders}, but the commit index is {}",
             replica.peer, leader.peer, leader.commit
         );
-        return Err(stuck(replica, message));
+        return Err(liveness_failure(replica, message));
     }
     // Equal applied indexes imply equal data (R5), but only if a data hash was reported.
     if own > LogIndex::ZERO && !applied.has_hash(own) {
-        return Err(stuck(
+        return Err(liveness_failure(
             replica,
             format!("no hash was reported for the data at {own}"),
         ));
@@ -118,7 +118,7 @@ fn equal_data(replica: &Replica, leader: &Replica, applied: &AppliedHashes) -> C
 }
 
 /// Checks that the peer has left the joint configuration (R13).
-fn left_joint(replica: &Replica) -> CheckResult {
+fn check_not_joint(replica: &Replica) -> CheckResult {
     match replica.applied_config.membership() {
         Some(membership) if membership.is_joint() => {
             let message = format!(
@@ -132,7 +132,7 @@ fn left_joint(replica: &Replica) -> CheckResult {
     }
 }
 
-fn stuck(replica: &Replica, message: String) -> FailedCheck {
+fn liveness_failure(replica: &Replica, message: String) -> FailedCheck {
     replica.failure(Invariant::Liveness, replica.commit, message)
 }
 
@@ -140,10 +140,10 @@ fn stuck(replica: &Replica, message: String) -> FailedCheck {
 mod tests {
     use super::*;
     use crate::checker::ConvergenceInput;
-    use crate::test_cluster::{Outcome, REGION, TestCluster, broken, voters};
+    use crate::test_cluster::{Outcome, REGION, TestCluster, expect_violation, voters};
     use types::raft::{ConfState, EntryKind};
 
-    fn judge(cluster: &TestCluster, written: u64) -> Outcome {
+    fn converged(cluster: &TestCluster, written: u64) -> Outcome {
         let stores = [1, 2, 3].map(StoreId::new);
         let input = ConvergenceInput {
             region: REGION,
@@ -156,37 +156,46 @@ mod tests {
     #[test]
     fn converged_group_passes() {
         let mut cluster = TestCluster::settled();
-        judge(&cluster, 3).expect("it did");
+        converged(&cluster, 3).expect("group should have converged");
         cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
         cluster.elect(2, 2, &[3]);
         cluster.follow_leader(1, 2, 2);
         let written = cluster.write(2, &[1, 3], EntryKind::NoOp);
-        judge(&cluster, written).expect("it did again");
+        converged(&cluster, written).expect("group should converge after the election");
     }
 
     #[test]
     fn detects_missing_leader() {
         let mut cluster = TestCluster::settled();
         cluster.restart(1);
-        assert_eq!(broken(judge(&cluster, 3)), Invariant::Liveness);
+        assert_eq!(
+            expect_violation(converged(&cluster, 3)),
+            Invariant::Liveness
+        );
     }
 
     #[test]
     fn detects_follower_with_wrong_leader_or_term() {
         let mut cluster = TestCluster::settled();
         cluster.follow_leader(3, 2, 1);
-        assert_eq!(broken(judge(&cluster, 3)), Invariant::Liveness);
+        assert_eq!(
+            expect_violation(converged(&cluster, 3)),
+            Invariant::Liveness
+        );
         let mut cluster = TestCluster::settled();
         cluster.enter_term(3, 2);
-        assert_eq!(broken(judge(&cluster, 3)), Invariant::Liveness);
+        assert_eq!(
+            expect_violation(converged(&cluster, 3)),
+            Invariant::Liveness
+        );
     }
 
     #[test]
     fn detects_unequal_logs() {
         let mut cluster = TestCluster::settled();
         cluster.write(1, &[2], EntryKind::Normal);
-        let violation = judge(&cluster, 4).expect_err("3 lags");
+        let violation = converged(&cluster, 4).expect_err("peer 3 is lagging");
         assert_eq!(violation.invariant, Invariant::Liveness);
         assert!(
             violation.message.contains("P3 has a log up to 3@T1"),
@@ -205,12 +214,15 @@ mod tests {
         cluster.commit(1);
         cluster.apply(1);
         for other in [2, 3] {
-            cluster.follow(other, 4);
+            cluster.advance_commit(other, 4);
         }
         cluster.apply(2);
-        assert_eq!(broken(judge(&cluster, 4)), Invariant::Liveness);
+        assert_eq!(
+            expect_violation(converged(&cluster, 4)),
+            Invariant::Liveness
+        );
         cluster.apply(3);
-        judge(&cluster, 4).expect("now it is");
+        converged(&cluster, 4).expect("should pass once all peers have applied");
     }
 
     #[test]
@@ -221,20 +233,26 @@ mod tests {
         for other in [2, 3] {
             cluster.replicate(1, other);
         }
-        assert_eq!(broken(judge(&cluster, 3)), Invariant::Liveness);
+        assert_eq!(
+            expect_violation(converged(&cluster, 3)),
+            Invariant::Liveness
+        );
         cluster.commit(1);
         cluster.apply(1);
         for other in [2, 3] {
-            cluster.follow(other, 4);
+            cluster.advance_commit(other, 4);
             cluster.apply(other);
         }
-        judge(&cluster, 3).expect("now it is applied");
+        converged(&cluster, 3).expect("should pass once the change is applied");
     }
 
     #[test]
     fn detects_uncommitted_write() {
         let cluster = TestCluster::settled();
-        assert_eq!(broken(judge(&cluster, 4)), Invariant::Liveness);
+        assert_eq!(
+            expect_violation(converged(&cluster, 4)),
+            Invariant::Liveness
+        );
     }
 
     #[test]
@@ -252,15 +270,15 @@ mod tests {
         cluster.commit(1);
         cluster.apply(1);
         for other in [2, 3] {
-            cluster.follow(other, written);
+            cluster.advance_commit(other, written);
             cluster.apply(other);
         }
-        judge(&cluster, written).expect("all of them follow 1, as before");
+        converged(&cluster, written).expect("all peers still follow peer 1");
     }
 
     #[test]
     fn detects_missing_data_hash() {
-        let mut cluster = TestCluster::of(1);
+        let mut cluster = TestCluster::new(1);
         cluster.elect(1, 1, &[]);
         cluster.append(1, EntryKind::NoOp);
         cluster.persist(1);
@@ -272,10 +290,10 @@ mod tests {
             stores: &stores,
             written: LogIndex::new(1),
         };
-        let judge = |cluster: &TestCluster| cluster.checker.converged(cluster.moment(), &input);
-        assert_eq!(broken(judge(&cluster)), Invariant::Liveness);
+        let converged = |cluster: &TestCluster| cluster.checker.converged(cluster.moment(), &input);
+        assert_eq!(expect_violation(converged(&cluster)), Invariant::Liveness);
         cluster.apply(1);
-        judge(&cluster).expect("now it was told");
+        converged(&cluster).expect("should pass once the hash is reported");
     }
 
     #[test]
@@ -288,7 +306,7 @@ mod tests {
             written: LogIndex::new(3),
         };
         let outcome = cluster.checker.converged(cluster.moment(), &input);
-        assert_eq!(broken(outcome), Invariant::Liveness);
+        assert_eq!(expect_violation(outcome), Invariant::Liveness);
     }
 
     #[test]
@@ -298,9 +316,12 @@ mod tests {
             outgoing: voters(&[1, 2, 3]).voters,
             ..voters(&[1, 2])
         };
-        cluster.change(1, &[2, 3], &joint);
-        assert_eq!(broken(judge(&cluster, 4)), Invariant::Membership);
-        cluster.change(1, &[2, 3], &voters(&[1, 2]));
-        judge(&cluster, 5).expect("it was left");
+        cluster.change_membership(1, &[2, 3], &joint);
+        assert_eq!(
+            expect_violation(converged(&cluster, 4)),
+            Invariant::Membership
+        );
+        cluster.change_membership(1, &[2, 3], &voters(&[1, 2]));
+        converged(&cluster, 5).expect("should pass after leaving the joint state");
     }
 }

@@ -13,21 +13,21 @@ use crate::violation::{CheckResult, FailedCheck, Invariant, failure};
 
 /// Checks entries that were appended in memory. They must follow the last entry, and their terms
 /// must not exceed the peer's. Only the leader of a term creates entries of that term.
-pub(crate) fn appended(
+pub(crate) fn check_append(
     replica: &Replica,
     entries: &[EntryBrief],
     ledger: &mut Ledger,
 ) -> CheckResult {
     let mut before = replica.log.last();
     for entry in entries {
-        follows(before, entry)?;
+        check_contiguous(before, entry)?;
         let at = position(entry);
         if entry.term > replica.term {
             let message = format!("an entry of {} in a log of {}", entry.term, replica.term);
             return Err(replica.failure(Invariant::LogMatching, at.index, message));
         }
-        let is_new = enter(ledger, before.term, entry)?;
-        if is_new && !replica.leads_in(entry.term) && !ledger.is_discarded(at.index) {
+        let is_new = record_entry(ledger, before.term, entry)?;
+        if is_new && !replica.is_leader_in(entry.term) && !ledger.is_discarded(at.index) {
             let message = format!("entry {at} was appended, but no leader created it");
             return Err(failure(Invariant::LogMatching, at.term, at.index, message));
         }
@@ -37,19 +37,19 @@ pub(crate) fn appended(
 }
 
 /// Checks the log that a peer loaded from disk.
-pub(crate) fn started(start: &Start<'_>, ledger: &mut Ledger) -> CheckResult {
-    enter_all(start.truncated, start.entries, ledger)
+pub(crate) fn check_start(start: &Start<'_>, ledger: &mut Ledger) -> CheckResult {
+    record_entries(start.truncated, start.entries, ledger)
 }
 
 /// Checks entries written to disk. `log` is the on-disk log before the write.
-pub(crate) fn written(
+pub(crate) fn check_write(
     log: &LogMirror,
     first: types::raft::LogIndex,
     entries: &[EntryBrief],
     ledger: &mut Ledger,
 ) -> CheckResult {
     // Skip entries in the write that are already compacted.
-    let alive = entries.partition_point(|entry| entry.index <= log.truncated().index);
+    let first_live = entries.partition_point(|entry| entry.index <= log.truncated().index);
     let begin = first.max(log.truncated().index.next()).prev();
     let Some(term) = log.term(begin) else {
         let end = log.last();
@@ -57,28 +57,36 @@ pub(crate) fn written(
         return Err(failure(Invariant::LogMatching, end.term, first, message));
     };
     let before = LogPosition { index: begin, term };
-    enter_all(before, &entries[alive..], ledger)
+    record_entries(before, &entries[first_live..], ledger)
 }
 
 /// Checks a reported prefix hash.
-pub(crate) fn hashed(at: LogPosition, prefix_hash: u64, ledger: &mut Ledger) -> CheckResult {
-    ledger.hash(at, prefix_hash).map_err(|known| {
+pub(crate) fn check_prefix_hash(
+    at: LogPosition,
+    prefix_hash: u64,
+    ledger: &mut Ledger,
+) -> CheckResult {
+    ledger.record_hash(at, prefix_hash).map_err(|known| {
         let message =
             format!("the log up to {at} hashes to {prefix_hash:x}, elsewhere to {known:x}");
         failure(Invariant::LogMatching, at.term, at.index, message)
     })
 }
 
-fn enter_all(mut before: LogPosition, entries: &[EntryBrief], ledger: &mut Ledger) -> CheckResult {
+fn record_entries(
+    mut before: LogPosition,
+    entries: &[EntryBrief],
+    ledger: &mut Ledger,
+) -> CheckResult {
     for entry in entries {
-        follows(before, entry)?;
-        enter(ledger, before.term, entry)?;
+        check_contiguous(before, entry)?;
+        record_entry(ledger, before.term, entry)?;
         before = position(entry);
     }
     Ok(())
 }
 
-fn follows(before: LogPosition, entry: &EntryBrief) -> CheckResult {
+fn check_contiguous(before: LogPosition, entry: &EntryBrief) -> CheckResult {
     let at = position(entry);
     if at.index == before.index.next() && at.term >= before.term {
         return Ok(());
@@ -87,23 +95,29 @@ fn follows(before: LogPosition, entry: &EntryBrief) -> CheckResult {
     Err(failure(Invariant::LogMatching, at.term, at.index, message))
 }
 
-fn enter(ledger: &mut Ledger, before: Term, entry: &EntryBrief) -> Result<bool, FailedCheck> {
+fn record_entry(
+    ledger: &mut Ledger,
+    before: Term,
+    entry: &EntryBrief,
+) -> Result<bool, FailedCheck> {
     let at = position(entry);
-    ledger.enter(at, before, entry.kind).map_err(|mismatch| {
-        let (term, kind) = mismatch.known;
-        let message = format!(
-            "entry {at} is a {:?} after {before}, elsewhere a {kind:?} after {term}",
-            entry.kind
-        );
-        failure(Invariant::LogMatching, at.term, at.index, message)
-    })
+    ledger
+        .record_entry(at, before, entry.kind)
+        .map_err(|mismatch| {
+            let (term, kind) = mismatch.known;
+            let message = format!(
+                "entry {at} is a {:?} after {before}, elsewhere a {kind:?} after {term}",
+                entry.kind
+            );
+            failure(Invariant::LogMatching, at.term, at.index, message)
+        })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::observation::{DiskChange, LogChange};
-    use crate::test_cluster::{TestCluster, brief, broken, index};
+    use crate::test_cluster::{TestCluster, brief, expect_violation, index};
     use types::raft::{EntryKind, RaftFact};
     use types::view::FactBody;
 
@@ -130,7 +144,7 @@ mod tests {
         cluster.restart(1);
         cluster.follow_leader(1, 2, 2);
         cluster.write(2, &[1, 3], EntryKind::Normal);
-        assert_eq!(cluster.commit_of(1), 5);
+        assert_eq!(cluster.commit_index(1), 5);
     }
 
     #[test]
@@ -143,9 +157,9 @@ mod tests {
         let entry = cluster.append(2, EntryKind::Normal);
         // Peer 1 keeps its entry 4 of term 1, and appends the new leader's entry 5 after it.
         cluster.follow_leader(1, 2, 2);
-        let planted = brief(entry, 2, EntryKind::Normal);
+        let invalid = brief(entry, 2, EntryKind::Normal);
         assert_eq!(
-            broken(cluster.appended(1, &[planted], 0)),
+            expect_violation(cluster.report_append(1, &[invalid], 0)),
             Invariant::LogMatching
         );
     }
@@ -154,9 +168,9 @@ mod tests {
     fn detects_entry_with_different_kind() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
-        let planted = brief(4, 1, EntryKind::ConfChange);
+        let invalid = brief(4, 1, EntryKind::ConfChange);
         assert_eq!(
-            broken(cluster.appended(2, &[planted], 0)),
+            expect_violation(cluster.report_append(2, &[invalid], 0)),
             Invariant::LogMatching
         );
     }
@@ -167,7 +181,9 @@ mod tests {
         cluster.append(1, EntryKind::Normal);
         let same = brief(4, 1, EntryKind::Normal);
         let wrong = cluster.hash(1, 4) + 1;
-        let violation = cluster.appended(2, &[same], wrong).expect_err("planted");
+        let violation = cluster
+            .report_append(2, &[same], wrong)
+            .expect_err("expected a violation");
         assert_eq!(violation.invariant, Invariant::LogMatching);
         assert_eq!((violation.index, violation.term), (index(4), same.term));
     }
@@ -175,9 +191,9 @@ mod tests {
     #[test]
     fn detects_entry_not_created_by_leader() {
         let mut cluster = TestCluster::settled();
-        let planted = brief(4, 1, EntryKind::Normal);
+        let invalid = brief(4, 1, EntryKind::Normal);
         assert_eq!(
-            broken(cluster.appended(2, &[planted], 0)),
+            expect_violation(cluster.report_append(2, &[invalid], 0)),
             Invariant::LogMatching
         );
     }
@@ -185,13 +201,13 @@ mod tests {
     #[test]
     fn detects_log_gap_in_memory_and_on_disk() {
         let mut cluster = TestCluster::settled();
-        let planted = [brief(5, 1, EntryKind::Normal)];
+        let invalid = [brief(5, 1, EntryKind::Normal)];
         assert_eq!(
-            broken(cluster.clone().appended(1, &planted, 0)),
+            expect_violation(cluster.clone().report_append(1, &invalid, 0)),
             Invariant::LogMatching
         );
         assert_eq!(
-            broken(cluster.disk(1, write(5, &planted))),
+            expect_violation(cluster.report_disk_write(1, write(5, &invalid))),
             Invariant::LogMatching
         );
     }
@@ -199,9 +215,9 @@ mod tests {
     #[test]
     fn detects_entry_from_future_term() {
         let mut cluster = TestCluster::settled();
-        let planted = brief(4, 2, EntryKind::Normal);
+        let invalid = brief(4, 2, EntryKind::Normal);
         assert_eq!(
-            broken(cluster.appended(1, &[planted], 0)),
+            expect_violation(cluster.report_append(1, &[invalid], 0)),
             Invariant::LogMatching
         );
     }
@@ -209,9 +225,9 @@ mod tests {
     #[test]
     fn detects_disk_mismatch_on_write_and_load() {
         let mut cluster = TestCluster::settled();
-        let planted = brief(3, 1, EntryKind::NoOp);
-        let outcome = cluster.clone().disk(2, write(3, &[planted]));
-        assert_eq!(broken(outcome), Invariant::LogMatching);
+        let invalid = brief(3, 1, EntryKind::NoOp);
+        let outcome = cluster.clone().report_disk_write(2, write(3, &[invalid]));
+        assert_eq!(expect_violation(outcome), Invariant::LogMatching);
         let FactBody::Started {
             incarnation,
             peer,
@@ -220,11 +236,11 @@ mod tests {
             mut entries,
             applied,
             region,
-        } = cluster.started(2)
+        } = cluster.started_fact(2)
         else {
-            unreachable!("a start was made");
+            unreachable!("expected a Started fact");
         };
-        entries[2] = planted;
+        entries[2] = invalid;
         let started = FactBody::Started {
             region,
             incarnation,
@@ -234,7 +250,10 @@ mod tests {
             entries,
             applied,
         };
-        assert_eq!(broken(cluster.fact(2, started)), Invariant::LogMatching);
+        assert_eq!(
+            expect_violation(cluster.report_fact(2, started)),
+            Invariant::LogMatching
+        );
     }
 
     #[test]
@@ -242,14 +261,14 @@ mod tests {
         let mut cluster = TestCluster::settled();
         cluster.compact(2);
         cluster.append(1, EntryKind::Normal);
-        cluster.copy(1, 2);
+        cluster.copy_log(1, 2);
         let run: Vec<EntryBrief> = cluster.peers[&1].log[1..].to_vec();
         cluster
-            .disk(2, write(2, &run))
-            .expect("what it repeats is dead");
+            .report_disk_write(2, write(2, &run))
+            .expect("compacted entries should be ignored");
         let to = index(4);
         cluster
             .raft(2, RaftFact::Durable { to })
-            .expect("it is on the disk");
+            .expect("the entry is persisted");
     }
 }

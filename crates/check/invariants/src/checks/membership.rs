@@ -28,7 +28,7 @@ use crate::violation::{CheckResult, FailedCheck, Invariant};
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Memberships {
     /// Complete from its first index onward. Memberships at lower indexes are unknown.
-    in_force: SortedMap<LogIndex, ConfState>,
+    by_index: SortedMap<LogIndex, ConfState>,
     /// Whether the checker has observed the group since its creation.
     is_complete: bool,
 }
@@ -72,7 +72,7 @@ impl AppliedConfig {
     pub(crate) fn new(start: &Start<'_>, memberships: &Memberships) -> Self {
         let is_unreported =
             |entry: &EntryBrief| memberships.is_complete && !memberships.is_known(entry.index);
-        let behind = start
+        let unapplied = start
             .entries
             .iter()
             .filter(|entry| entry.index > start.applied || is_unreported(entry));
@@ -83,7 +83,10 @@ impl AppliedConfig {
                 .cloned(),
             phase: Phase::Started,
             done: start.applied,
-            entries: behind.filter(is_change).map(|entry| entry.index).collect(),
+            entries: unapplied
+                .filter(is_change)
+                .map(|entry| entry.index)
+                .collect(),
         }
     }
 
@@ -92,31 +95,31 @@ impl AppliedConfig {
         self.membership.as_ref()
     }
 
-    pub(crate) fn appended(&mut self, entries: &[EntryBrief]) {
+    pub(crate) fn on_append(&mut self, entries: &[EntryBrief]) {
         let changes = entries.iter().filter(is_change);
         self.entries.extend(changes.map(|entry| entry.index));
     }
 
-    pub(crate) fn truncated(&mut self, from: LogIndex) {
+    pub(crate) fn on_truncate(&mut self, from: LogIndex) {
         while self.entries.pop_back_if(|index| *index >= from).is_some() {}
     }
 
     /// Records that the peer applied more entries. `before` is the previous applied index, so the
     /// membership changes up to it are complete.
-    pub(crate) fn applied(&mut self, before: LogIndex) {
+    pub(crate) fn on_apply(&mut self, before: LogIndex) {
         self.phase = Phase::Applying;
-        self.finish(before);
+        self.mark_applied(before);
     }
 
     /// Records that a snapshot ending at `last` replaced the log.
-    pub(crate) fn restored(&mut self, last: LogIndex, memberships: &Memberships) {
+    pub(crate) fn on_restore(&mut self, last: LogIndex, memberships: &Memberships) {
         self.phase = Phase::Restored;
         self.entries.clear();
         self.done = last;
         self.membership = memberships.at(last).cloned();
     }
 
-    fn finish(&mut self, to: LogIndex) {
+    fn mark_applied(&mut self, to: LogIndex) {
         while let Some(index) = self.entries.pop_front_if(|index| *index <= to) {
             self.done = index;
         }
@@ -126,8 +129,8 @@ impl AppliedConfig {
 impl Memberships {
     /// Sets the initial membership, unless one is already known.
     pub(crate) fn bootstrap(&mut self, membership: &ConfState) {
-        if self.in_force.is_empty() {
-            self.in_force.insert(LogIndex::ZERO, membership.clone());
+        if self.by_index.is_empty() {
+            self.by_index.insert(LogIndex::ZERO, membership.clone());
             self.is_complete = true;
         }
     }
@@ -138,20 +141,20 @@ impl Memberships {
 
     /// Returns the membership in effect at `index`.
     pub(crate) fn at(&self, index: LogIndex) -> Option<&ConfState> {
-        let (_, membership) = self.in_force.range(..=index).next_back()?;
+        let (_, membership) = self.by_index.range(..=index).next_back()?;
         Some(membership)
     }
 
     /// Iterates over the membership at `index` and all later ones.
     fn since(&self, index: LogIndex) -> impl Iterator<Item = &ConfState> {
         let later = (Bound::Excluded(index), Bound::Unbounded);
-        let later = self.in_force.range(later).map(|(_, later)| later);
+        let later = self.by_index.range(later).map(|(_, later)| later);
         self.at(index).into_iter().chain(later)
     }
 
     /// Returns the latest membership reported by any peer.
     pub(crate) fn newest(&self) -> Option<&ConfState> {
-        let (_, membership) = self.in_force.last_key_value()?;
+        let (_, membership) = self.by_index.last_key_value()?;
         Some(membership)
     }
 
@@ -160,15 +163,15 @@ impl Memberships {
     pub(crate) fn apply_config(
         &mut self,
         replica: &mut Replica,
-        now: &ConfState,
+        reported: &ConfState,
     ) -> Result<Change, FailedCheck> {
         let applied_config = &replica.applied_config;
-        let is_found = applied_config.phase != Phase::Applying;
-        let is_known = applied_config.membership.as_ref() == Some(now);
-        let next = self.entry_of(replica, now);
+        let is_loaded = applied_config.phase != Phase::Applying;
+        let is_known = applied_config.membership.as_ref() == Some(reported);
+        let next = self.find_change_entry(replica, reported);
         let change = if applied_config.membership.is_none() {
-            self.adopt(applied_config.done, now)
-        } else if is_known && (is_found || next.is_none()) {
+            self.adopt(applied_config.done, reported)
+        } else if is_known && (is_loaded || next.is_none()) {
             Change::default()
         } else if applied_config.phase == Phase::Started && replica.commit == LogIndex::ZERO {
             // An empty peer has only the membership supplied by its host.
@@ -177,64 +180,71 @@ impl Memberships {
             let message = format!(
                 "a snapshot at {} changed the membership to {}",
                 applied_config.done,
-                format_members(now)
+                format_members(reported)
             );
             return Err(replica.failure(Invariant::Membership, applied_config.done, message));
         } else if let Some(index) = next {
-            let change = self.applied(replica, index, now)?;
-            replica.applied_config.finish(index);
+            let change = self.record_change(replica, index, reported)?;
+            replica.applied_config.mark_applied(index);
             change
         } else {
-            let message = format!("{} without an entry for this change", format_members(now));
-            return Err(replica.failure(Invariant::Membership, replica.reached(), message));
+            let message = format!(
+                "{} without an entry for this change",
+                format_members(reported)
+            );
+            return Err(replica.failure(
+                Invariant::Membership,
+                replica.applied_or_restored(),
+                message,
+            ));
         };
         replica.applied_config.phase = Phase::Applying;
-        replica.applied_config.membership = Some(now.clone());
+        replica.applied_config.membership = Some(reported.clone());
         Ok(change)
     }
 
-    /// Finds the entry that produced `now`: the oldest committed, unapplied change. Skips changes
-    /// known to produce a different membership, unless all of them do.
-    fn entry_of(&self, replica: &Replica, now: &ConfState) -> Option<LogIndex> {
+    /// Finds the entry that produced `reported`: the oldest committed, unapplied change. Skips
+    /// changes known to produce a different membership, unless all of them do.
+    fn find_change_entry(&self, replica: &Replica, reported: &ConfState) -> Option<LogIndex> {
         let committed = replica.applied_config.entries.iter().copied();
         let mut committed = committed
             .take_while(|index| *index <= replica.commit)
             .peekable();
         let oldest = committed.peek().copied();
         let fits = |index: &LogIndex| {
-            !self.is_known(*index) || self.at(*index).is_none_or(|known| known == now)
+            !self.is_known(*index) || self.at(*index).is_none_or(|known| known == reported)
         };
         committed.find(fits).or(oldest)
     }
 
     /// Whether any peer has reported a membership that took effect at or after `index`.
     fn is_known(&self, index: LogIndex) -> bool {
-        self.in_force.range(index..).next().is_some()
+        self.by_index.range(index..).next().is_some()
     }
 
     /// Accepts a peer's membership at `index` unchecked. It may result from unobserved changes, so
     /// the history before `index` is dropped.
-    fn adopt(&mut self, index: LogIndex, now: &ConfState) -> Change {
-        let is_too_old = !self.in_force.is_empty() && self.at(index).is_none();
-        if !now.voters.is_empty() && !is_too_old {
-            self.in_force.retain(|since, _| *since > index);
-            self.in_force.insert(index, now.clone());
+    fn adopt(&mut self, index: LogIndex, reported: &ConfState) -> Change {
+        let is_too_old = !self.by_index.is_empty() && self.at(index).is_none();
+        if !reported.voters.is_empty() && !is_too_old {
+            self.by_index.retain(|since, _| *since > index);
+            self.by_index.insert(index, reported.clone());
         }
         Change::default()
     }
 
-    fn applied(
+    fn record_change(
         &mut self,
         replica: &Replica,
         index: LogIndex,
-        now: &ConfState,
+        reported: &ConfState,
     ) -> Result<Change, FailedCheck> {
-        let wrong = |message| Err(replica.failure(Invariant::Membership, index, message));
+        let fail = |message| Err(replica.failure(Invariant::Membership, index, message));
         if self.is_known(index) {
             return match self.at(index) {
-                Some(first) if first != now => wrong(format!(
+                Some(first) if first != reported => fail(format!(
                     "the entry at {index} changed the membership to {}, but elsewhere to {}",
-                    format_members(now),
+                    format_members(reported),
                     format_members(first)
                 )),
                 _ => Ok(Change::default()),
@@ -245,27 +255,29 @@ impl Memberships {
             .membership
             .clone()
             .unwrap_or_default();
-        if let Some(objection) = invalid_change_reason(&before, now) {
-            return wrong(format!(
-                "from {} to {}: {objection}",
+        if let Some(reason) = invalid_change_reason(&before, reported) {
+            return fail(format!(
+                "from {} to {}: {reason}",
                 format_members(&before),
-                format_members(now)
+                format_members(reported)
             ));
         }
-        self.in_force.insert(index, now.clone());
+        self.by_index.insert(index, reported.clone());
         Ok(Change {
-            is_new: before != *now,
-            enters_joint: now.is_joint() && !before.is_joint(),
+            is_new: before != *reported,
+            enters_joint: reported.is_joint() && !before.is_joint(),
         })
     }
 }
 
 /// A leader may append a membership change only if all earlier ones are applied.
-pub(crate) fn appended(replica: &Replica, entries: &[EntryBrief]) -> CheckResult {
-    if !replica.leads() {
+pub(crate) fn check_append(replica: &Replica, entries: &[EntryBrief]) -> CheckResult {
+    if !replica.is_leader() {
         return Ok(());
     }
-    let applied = replica.reached().max(replica.applied_config.done);
+    let applied = replica
+        .applied_or_restored()
+        .max(replica.applied_config.done);
     let mut waiting = replica
         .applied_config
         .entries
@@ -296,7 +308,8 @@ pub(crate) fn check_candidate(replica: &Replica) -> CheckResult {
         let message = format!("{peer} started an election, but its membership is {shown}");
         return Err(replica.failure(Invariant::Membership, LogIndex::ZERO, message));
     }
-    let is_open = |index: &&LogIndex| **index > replica.reached() && **index <= replica.commit;
+    let is_open =
+        |index: &&LogIndex| **index > replica.applied_or_restored() && **index <= replica.commit;
     match applied_config.entries.iter().find(is_open) {
         Some(&index) => {
             let peer = replica.peer;
@@ -311,10 +324,12 @@ pub(crate) fn check_candidate(replica: &Replica) -> CheckResult {
 /// Checks that a removed peer is excluded from its last applied membership or a later one. The
 /// check is skipped if the peer is empty, the history is incomplete, or the peer's log contains an
 /// unreported change, which may be its removal.
-pub(crate) fn removed(replica: &Replica, memberships: &Memberships) -> CheckResult {
+pub(crate) fn check_removal(replica: &Replica, memberships: &Memberships) -> CheckResult {
     let (peer, applied) = (
         replica.peer,
-        replica.reached().max(replica.applied_config.done),
+        replica
+            .applied_or_restored()
+            .max(replica.applied_config.done),
     );
     let is_unreported = |index: &LogIndex| !memberships.is_known(*index);
     if !memberships.is_complete
@@ -332,7 +347,7 @@ pub(crate) fn removed(replica: &Replica, memberships: &Memberships) -> CheckResu
 }
 
 /// Checks that a leader counts only voters toward a commit.
-pub(crate) fn counted(
+pub(crate) fn check_quorum_commit(
     replica: &Replica,
     to: LogIndex,
     matched: &[(PeerId, LogIndex)],
@@ -350,17 +365,17 @@ pub(crate) fn counted(
 }
 
 /// Checks that a snapshot carries the membership in effect at its last entry.
-pub(crate) fn snapshot(
+pub(crate) fn check_snapshot(
     replica: &Replica,
     last: LogIndex,
     carried: &ConfState,
     memberships: &Memberships,
 ) -> CheckResult {
     match memberships.at(last) {
-        Some(in_force) if in_force != carried => {
-            let (carried, in_force) = (format_members(carried), format_members(in_force));
+        Some(expected) if expected != carried => {
+            let (carried, expected) = (format_members(carried), format_members(expected));
             let message =
-                format!("a snapshot at {last} has membership {carried}, expected {in_force}");
+                format!("a snapshot at {last} has membership {carried}, expected {expected}");
             Err(replica.failure(Invariant::Membership, last, message))
         }
         _ => Ok(()),
@@ -376,7 +391,7 @@ fn invalid_change_reason(before: &ConfState, after: &ConfState) -> Option<&'stat
     }
     match (before.is_joint(), after.is_joint()) {
         (false, false) => {
-            let differing = differing(&before.voters, &after.voters);
+            let differing = count_differences(&before.voters, &after.voters);
             (differing > 1).then_some("more than one voter changed without a joint phase")
         }
         (false, true) if after.outgoing != before.voters => {
@@ -397,9 +412,9 @@ fn invalid_change_reason(before: &ConfState, after: &ConfState) -> Option<&'stat
     }
 }
 
-fn differing(one: &[PeerId], other: &[PeerId]) -> usize {
+fn count_differences(left: &[PeerId], right: &[PeerId]) -> usize {
     let only = |of: &[PeerId], not: &[PeerId]| of.iter().filter(|peer| !not.contains(peer)).count();
-    only(one, other) + only(other, one)
+    only(left, right) + only(right, left)
 }
 
 fn is_change(entry: &&EntryBrief) -> bool {
@@ -426,330 +441,4 @@ pub(crate) fn format_members(membership: &ConfState) -> String {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::test_cluster::{TestCluster, at, broken, index, peer, voters};
-    use types::raft::{CommitEvidence, MessageBody, RaftFact, Role, Snapshot, Term};
-    use types::view::FactBody;
-
-    fn joint(incoming: &[u64], outgoing: &[u64]) -> ConfState {
-        ConfState {
-            outgoing: voters(outgoing).voters,
-            ..voters(incoming)
-        }
-    }
-
-    /// Returns [`TestCluster::settled`] plus the empty peers 4 and 5.
-    fn with_new_peers() -> TestCluster {
-        let mut cluster = TestCluster::settled();
-        for new_peer in [4, 5] {
-            cluster.start(new_peer).expect("it holds nothing");
-            cluster
-                .conf_changed(new_peer, &ConfState::default())
-                .expect("nor knows anything");
-            cluster.follow_leader(new_peer, 1, 1);
-        }
-        cluster
-    }
-
-    /// Restores a snapshot at index 3 on peer 4.
-    fn snapshot_for_4(cluster: &mut TestCluster) {
-        let restored = RaftFact::SnapshotRestored {
-            last: at(3, 1),
-            prefix_hash: cluster.hash(1, 3),
-        };
-        cluster.raft(4, restored).expect("it is committed");
-    }
-
-    #[test]
-    fn single_voter_and_joint_changes_are_allowed() {
-        let mut cluster = with_new_peers();
-        cluster.change(1, &[2, 3], &voters(&[1, 2, 3, 4]));
-        cluster.replicate(1, 4);
-        cluster.change(1, &[2, 3, 4], &voters(&[1, 2, 4]));
-        cluster.change(1, &[2, 4], &joint(&[2, 4, 5], &[1, 2, 4]));
-        cluster.replicate(1, 5);
-        cluster.elect(2, 2, &[1, 4, 5]);
-        cluster.change(2, &[1, 4, 5], &voters(&[2, 4, 5]));
-        let counts = cluster.checker.counts();
-        assert_eq!(counts.conf_changes, 4);
-        assert_eq!((counts.joint_phases, counts.joint_leader_changes), (1, 1));
-    }
-
-    #[test]
-    fn restarted_peer_reports_membership_at_applied_index() {
-        let mut cluster = with_new_peers();
-        let before = cluster.conf.clone();
-        cluster.change(1, &[2, 3], &voters(&[1, 2]));
-        cluster.persist(2);
-        cluster.restart(2);
-        cluster
-            .conf_changed(2, &before)
-            .expect("it has applied nothing yet");
-        cluster.apply(2);
-        cluster
-            .conf_changed(2, &voters(&[1, 2]))
-            .expect("applied again");
-        cluster.compact(2);
-        cluster.restart(2);
-        let mut wrong = cluster.clone();
-        assert_eq!(
-            broken(wrong.conf_changed(2, &before)),
-            Invariant::Membership
-        );
-        cluster
-            .conf_changed(2, &voters(&[1, 2]))
-            .expect("it has applied the change");
-    }
-
-    #[test]
-    fn canceled_change_is_skipped() {
-        let mut cluster = with_new_peers();
-        cluster.write(1, &[2], EntryKind::ConfChange);
-        cluster.change(1, &[2], &voters(&[1, 2]));
-        // Peer 3 applies both entries at once, and reports one change.
-        cluster.replicate(1, 3);
-        cluster.follow(3, 5);
-        cluster.apply(3);
-        cluster
-            .conf_changed(3, &voters(&[1, 2]))
-            .expect("it came with the second");
-        cluster.change(1, &[2, 3], &voters(&[1, 2, 3]));
-        assert_eq!(cluster.checker.counts().conf_changes, 2);
-    }
-
-    #[test]
-    fn first_reporter_may_skip_canceled_change() {
-        let mut cluster = with_new_peers();
-        let commit = |cluster: &mut TestCluster| {
-            cluster.append(1, EntryKind::ConfChange);
-            cluster.persist(1);
-            cluster.replicate(1, 2);
-            cluster.commit(1);
-        };
-        commit(&mut cluster);
-        cluster.apply(1);
-        commit(&mut cluster);
-        // Peer 2 applies both entries at once and reports first. Peer 1 applies them one at a time.
-        cluster.follow(2, 5);
-        cluster.apply(2);
-        cluster
-            .conf_changed(2, &voters(&[1, 2]))
-            .expect("nobody knows better");
-        cluster.apply(1);
-        cluster
-            .conf_changed(1, &voters(&[1, 2]))
-            .expect("it came with the second");
-        cluster.conf = voters(&[1, 2]);
-        cluster.change(1, &[2], &voters(&[1]));
-    }
-
-    #[test]
-    fn detects_removal_without_conf_change() {
-        let mut cluster = with_new_peers();
-        let leave = |cluster: &TestCluster, id: u64| {
-            let mut cluster = cluster.clone();
-            cluster.fact(id, FactBody::PeerRemoved { peer: peer(id) })
-        };
-        assert_eq!(broken(leave(&cluster, 3)), Invariant::Membership);
-        cluster.change(1, &[2], &voters(&[1, 2]));
-        assert_eq!(broken(leave(&cluster, 2)), Invariant::Membership);
-        leave(&cluster, 3).expect("it was taken out");
-        leave(&cluster, 4).expect("it holds nothing");
-        // A peer may be the first to apply its own removal.
-        cluster.append(1, EntryKind::ConfChange);
-        cluster.replicate(1, 2);
-        leave(&cluster, 2).expect("the change may be its end");
-    }
-
-    #[test]
-    fn detects_two_voters_changed_at_once() {
-        let mut cluster = with_new_peers();
-        cluster.write(1, &[2, 3], EntryKind::ConfChange);
-        let planted = voters(&[1, 2, 4]);
-        assert_eq!(
-            broken(cluster.conf_changed(1, &planted)),
-            Invariant::Membership
-        );
-    }
-
-    #[test]
-    fn detects_invalid_joint_transitions() {
-        let mut cluster = with_new_peers();
-        let change = |cluster: &TestCluster, planted: &ConfState| {
-            let mut cluster = cluster.clone();
-            cluster.write(1, &[2, 3], EntryKind::ConfChange);
-            broken(cluster.conf_changed(1, planted))
-        };
-        assert_eq!(
-            change(&cluster, &joint(&[1, 4, 5], &[1, 2])),
-            Invariant::Membership
-        );
-        assert_eq!(
-            change(&cluster, &joint(&[], &[1, 2, 3])),
-            Invariant::Membership
-        );
-        cluster.change(1, &[2, 3], &joint(&[1, 2], &[1, 2, 3]));
-        assert_eq!(change(&cluster, &voters(&[1, 2, 3])), Invariant::Membership);
-        assert_eq!(
-            change(&cluster, &joint(&[1], &[1, 2, 3])),
-            Invariant::Membership
-        );
-        let with_learner = ConfState {
-            learners: vec![peer(3)],
-            ..voters(&[1, 2])
-        };
-        assert_eq!(change(&cluster, &with_learner), Invariant::Membership);
-    }
-
-    #[test]
-    fn detects_learner_that_is_also_voter() {
-        let mut cluster = with_new_peers();
-        cluster.write(1, &[2, 3], EntryKind::ConfChange);
-        let planted = ConfState {
-            learners: vec![peer(3)],
-            ..voters(&[1, 2, 3])
-        };
-        assert_eq!(
-            broken(cluster.conf_changed(1, &planted)),
-            Invariant::Membership
-        );
-    }
-
-    #[test]
-    fn detects_different_memberships_at_same_index() {
-        let mut cluster = with_new_peers();
-        cluster.write(1, &[2, 3], EntryKind::ConfChange);
-        cluster
-            .conf_changed(1, &voters(&[1, 2]))
-            .expect("the first");
-        assert_eq!(
-            broken(cluster.conf_changed(2, &voters(&[1, 3]))),
-            Invariant::Membership
-        );
-    }
-
-    #[test]
-    fn detects_membership_change_without_entry() {
-        let mut cluster = with_new_peers();
-        cluster
-            .conf_changed(1, &voters(&[1, 2, 3]))
-            .expect("the one that it has");
-        assert_eq!(
-            broken(cluster.conf_changed(1, &voters(&[1, 2]))),
-            Invariant::Membership
-        );
-    }
-
-    #[test]
-    fn snapshot_must_carry_membership_at_its_index() {
-        let mut cluster = with_new_peers();
-        let before = cluster.conf.clone();
-        let after = voters(&[1, 2, 3, 4]);
-        cluster.change(1, &[2, 3], &after);
-        snapshot_for_4(&mut cluster);
-        let mut wrong = cluster.clone();
-        assert_eq!(broken(wrong.conf_changed(4, &after)), Invariant::Membership);
-        cluster.conf_changed(4, &before).expect("that of index 3");
-        let snapshot = |conf_state: &ConfState| MessageBody::Snapshot {
-            snapshot: Box::new(Snapshot {
-                last: at(3, 1),
-                conf_state: conf_state.clone(),
-                ..Snapshot::default()
-            }),
-        };
-        cluster
-            .sent(1, 4, 1, snapshot(&before))
-            .expect("that of index 3");
-        assert_eq!(
-            broken(cluster.sent(1, 4, 1, snapshot(&after))),
-            Invariant::Membership
-        );
-    }
-
-    #[test]
-    fn detects_second_pending_change() {
-        let mut cluster = TestCluster::settled();
-        cluster.append(1, EntryKind::ConfChange);
-        let planted = crate::test_cluster::brief(5, 1, EntryKind::ConfChange);
-        assert_eq!(
-            broken(cluster.appended(1, &[planted], 0)),
-            Invariant::Membership
-        );
-    }
-
-    #[test]
-    fn new_leader_must_apply_inherited_change_first() {
-        let mut cluster = TestCluster::settled();
-        cluster.append(1, EntryKind::ConfChange);
-        cluster.persist(1);
-        cluster.replicate(1, 2);
-        cluster.elect(2, 2, &[3]);
-        cluster.append(2, EntryKind::NoOp);
-        let planted = crate::test_cluster::brief(6, 2, EntryKind::ConfChange);
-        assert_eq!(
-            broken(cluster.clone().appended(2, &[planted], 0)),
-            Invariant::Membership
-        );
-        cluster.persist(2);
-        cluster.replicate(2, 3);
-        cluster.commit(2);
-        cluster.apply(2);
-        cluster.append(2, EntryKind::ConfChange);
-    }
-
-    #[test]
-    fn detects_non_voter_candidate() {
-        let mut cluster = with_new_peers();
-        cluster.change(1, &[2, 3], &voters(&[1, 2]));
-        let mut outsider = cluster.clone();
-        assert_eq!(
-            broken(outsider.role(3, Role::Candidate, 1)),
-            Invariant::Membership
-        );
-        assert_eq!(
-            broken(cluster.role(3, Role::PreCandidate, 1)),
-            Invariant::Membership
-        );
-    }
-
-    #[test]
-    fn detects_candidate_with_unapplied_change() {
-        let mut cluster = with_new_peers();
-        cluster.append(1, EntryKind::ConfChange);
-        cluster.persist(1);
-        cluster.replicate(1, 2);
-        cluster.commit(1);
-        let mut early = cluster.clone();
-        early.follow(2, 4);
-        assert_eq!(
-            broken(early.role(2, Role::PreCandidate, 1)),
-            Invariant::Membership
-        );
-        cluster
-            .role(2, Role::PreCandidate, 1)
-            .expect("it does not know of the commit");
-    }
-
-    #[test]
-    fn detects_learner_counted_toward_commit() {
-        let mut cluster = with_new_peers();
-        let with_learner = ConfState {
-            learners: vec![peer(4)],
-            ..cluster.conf.clone()
-        };
-        cluster.change(1, &[2, 3], &with_learner);
-        cluster.append(1, EntryKind::Normal);
-        cluster.persist(1);
-        cluster.replicate(1, 2);
-        let evidence = CommitEvidence::Quorum {
-            matched: [1, 2, 3, 4].map(|id| (peer(id), index(5))).to_vec(),
-            term: Term::new(1),
-            joint: None,
-        };
-        assert_eq!(
-            broken(cluster.committed(1, 5, evidence)),
-            Invariant::Membership
-        );
-    }
-}
+mod tests;

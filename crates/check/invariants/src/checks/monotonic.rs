@@ -7,7 +7,7 @@ use crate::observation::DiskChange;
 use crate::replica::{Disk, Replica, Start};
 use crate::violation::{CheckResult, FailedCheck, Invariant};
 
-pub(crate) fn term_changed(replica: &Replica, from: Term, to: Term) -> CheckResult {
+pub(crate) fn check_term_change(replica: &Replica, from: Term, to: Term) -> CheckResult {
     if from == replica.term && to > from {
         return Ok(());
     }
@@ -19,7 +19,7 @@ pub(crate) fn term_changed(replica: &Replica, from: Term, to: Term) -> CheckResu
 }
 
 /// Checks that a role change does not lower the term.
-pub(crate) fn role_changed(replica: &Replica, term: Term) -> CheckResult {
+pub(crate) fn check_role_change(replica: &Replica, term: Term) -> CheckResult {
     if term >= replica.term {
         return Ok(());
     }
@@ -30,20 +30,20 @@ pub(crate) fn role_changed(replica: &Replica, term: Term) -> CheckResult {
     Err(replica.failure(Invariant::Monotonic, LogIndex::ZERO, message))
 }
 
-pub(crate) fn committed(replica: &Replica, to: LogIndex) -> CheckResult {
+pub(crate) fn check_commit(replica: &Replica, to: LogIndex) -> CheckResult {
     check_not_decreased(replica, "commit index", replica.commit, to)
 }
 
-pub(crate) fn applied(replica: &Replica, to: LogIndex) -> CheckResult {
+pub(crate) fn check_apply(replica: &Replica, to: LogIndex) -> CheckResult {
     check_not_decreased(replica, "applied index", replica.applied, to)
 }
 
 /// A snapshot never lowers the commit index.
-pub(crate) fn restored(replica: &Replica, last: LogIndex) -> CheckResult {
+pub(crate) fn check_restore(replica: &Replica, last: LogIndex) -> CheckResult {
     check_not_decreased(replica, "commit index", replica.commit, last)
 }
 
-pub(crate) fn compacted(replica: &Replica, to: LogIndex) -> CheckResult {
+pub(crate) fn check_compaction(replica: &Replica, to: LogIndex) -> CheckResult {
     check_not_decreased(
         replica,
         "truncated index",
@@ -53,7 +53,7 @@ pub(crate) fn compacted(replica: &Replica, to: LogIndex) -> CheckResult {
 }
 
 /// Checks that a disk write does not lower the term or any persisted index.
-pub(crate) fn written(replica: &Replica, change: &DiskChange) -> CheckResult {
+pub(crate) fn check_write(replica: &Replica, change: &DiskChange) -> CheckResult {
     let Disk {
         hard_state,
         log,
@@ -83,7 +83,7 @@ pub(crate) fn written(replica: &Replica, change: &DiskChange) -> CheckResult {
 
 /// Checks that a restarted peer retains all of its persisted state. `before` is its state before
 /// the restart.
-pub(crate) fn restarted(before: &Replica, start: &Start<'_>) -> CheckResult {
+pub(crate) fn check_restart(before: &Replica, start: &Start<'_>) -> CheckResult {
     if start.incarnation <= before.incarnation {
         let message = format!(
             "incarnation {} after incarnation {}",
@@ -91,14 +91,14 @@ pub(crate) fn restarted(before: &Replica, start: &Start<'_>) -> CheckResult {
         );
         return Err(before.failure(Invariant::Monotonic, LogIndex::ZERO, message));
     }
-    hard_state_survived(before, start.hard_state)?;
+    check_hard_state_retained(before, start.hard_state)?;
     let disk = &before.disk;
     if start.applied < disk.applied {
         let message = format!(
             "applied index {}, but had persisted {}",
             start.applied, disk.applied
         );
-        return Err(lost(before, disk.applied, &message));
+        return Err(state_lost_failure(before, disk.applied, &message));
     }
     let truncated = disk.log.truncated();
     if start.truncated.index < truncated.index {
@@ -106,18 +106,18 @@ pub(crate) fn restarted(before: &Replica, start: &Start<'_>) -> CheckResult {
             "a log starting at {}, but had persisted truncated index {truncated}",
             start.truncated
         );
-        return Err(lost(before, truncated.index, &message));
+        return Err(state_lost_failure(before, truncated.index, &message));
     }
     for entry in disk.log.entries() {
-        let is_there =
+        let is_retained =
             entry.index < start.truncated.index || start.term(entry.index) == Some(entry.term);
-        if !is_there {
+        if !is_retained {
             let at = LogPosition {
                 index: entry.index,
                 term: entry.term,
             };
             let message = format!("a log up to {}, but had persisted entry {at}", start.last());
-            return Err(lost(before, at.index, &message));
+            return Err(state_lost_failure(before, at.index, &message));
         }
     }
     Ok(())
@@ -125,11 +125,11 @@ pub(crate) fn restarted(before: &Replica, start: &Start<'_>) -> CheckResult {
 
 /// Checks that term and vote are preserved when a split replaces the empty peer `before` without a
 /// store restart.
-pub(crate) fn replaced(before: &Replica, start: &Start<'_>) -> CheckResult {
-    hard_state_survived(before, start.hard_state)
+pub(crate) fn check_replacement(before: &Replica, start: &Start<'_>) -> CheckResult {
+    check_hard_state_retained(before, start.hard_state)
 }
 
-fn hard_state_survived(before: &Replica, now: HardState) -> CheckResult {
+fn check_hard_state_retained(before: &Replica, now: HardState) -> CheckResult {
     let durable = before.disk.hard_state;
     let has_vote = durable.vote.is_none() || now.vote == durable.vote;
     let is_kept = now.term > durable.term || now.term == durable.term && has_vote;
@@ -146,14 +146,14 @@ fn hard_state_survived(before: &Replica, now: HardState) -> CheckResult {
             durable.term,
             vote(durable)
         );
-        return Err(lost(before, LogIndex::ZERO, &message));
+        return Err(state_lost_failure(before, LogIndex::ZERO, &message));
     }
     if now.commit < durable.commit {
         let message = format!(
             "commit index {}, but had persisted {}",
             now.commit, durable.commit
         );
-        return Err(lost(before, durable.commit, &message));
+        return Err(state_lost_failure(before, durable.commit, &message));
     }
     Ok(())
 }
@@ -169,7 +169,7 @@ fn check_not_decreased(replica: &Replica, what: &str, from: LogIndex, to: LogInd
     Err(replica.failure(Invariant::Monotonic, to, message))
 }
 
-fn lost(before: &Replica, index: LogIndex, what: &str) -> FailedCheck {
+fn state_lost_failure(before: &Replica, index: LogIndex, what: &str) -> FailedCheck {
     let message = format!("{} restarted with {what}", before.peer);
     before.failure(Invariant::Monotonic, index, message)
 }
@@ -178,14 +178,14 @@ fn lost(before: &Replica, index: LogIndex, what: &str) -> FailedCheck {
 mod tests {
     use super::*;
     use crate::observation::{LogChange, PeerOnDisk};
-    use crate::test_cluster::{REGION, TestCluster, at, broken, index, peer, term};
+    use crate::test_cluster::{REGION, TestCluster, at, expect_violation, index, peer, term};
     use bytes::Bytes;
     use types::id::StoreId;
     use types::raft::{EntryKind, RaftFact, Role};
     use types::store::{PeerMeta, Region, RegionEpoch};
     use types::view::FactBody;
 
-    fn truncated(to: u64) -> DiskChange {
+    fn truncation(to: u64) -> DiskChange {
         DiskChange {
             truncated: Some(at(to, 1)),
             applied: Some(index(to)),
@@ -211,9 +211,12 @@ mod tests {
         cluster.elect(2, 4, &[1, 3]);
         let (from, to) = (term(4), term(3));
         let fact = RaftFact::TermChanged { from, to };
-        assert_eq!(broken(cluster.clone().raft(1, fact)), Invariant::Monotonic);
         assert_eq!(
-            broken(cluster.clone().role(1, Role::Follower, 3)),
+            expect_violation(cluster.clone().raft(1, fact)),
+            Invariant::Monotonic
+        );
+        assert_eq!(
+            expect_violation(cluster.clone().report_role(1, Role::Follower, 3)),
             Invariant::Monotonic
         );
         let hard_state = Some(HardState {
@@ -224,15 +227,24 @@ mod tests {
             hard_state,
             ..DiskChange::default()
         };
-        assert_eq!(broken(cluster.disk(1, change)), Invariant::Monotonic);
+        assert_eq!(
+            expect_violation(cluster.report_disk_write(1, change)),
+            Invariant::Monotonic
+        );
     }
 
     #[test]
     fn detects_commit_and_applied_index_regression() {
         let mut cluster = TestCluster::settled();
-        assert_eq!(broken(cluster.clone().followed(2, 2)), Invariant::Monotonic);
+        assert_eq!(
+            expect_violation(cluster.clone().report_follower_commit(2, 2)),
+            Invariant::Monotonic
+        );
         let hash = cluster.hash(2, 2) + 1;
-        assert_eq!(broken(cluster.applied(2, 2, hash)), Invariant::Monotonic);
+        assert_eq!(
+            expect_violation(cluster.report_apply(2, 2, hash)),
+            Invariant::Monotonic
+        );
     }
 
     #[test]
@@ -240,8 +252,14 @@ mod tests {
         let mut cluster = TestCluster::settled();
         cluster.compact(2);
         let fact = RaftFact::Compacted { to: at(2, 1) };
-        assert_eq!(broken(cluster.clone().raft(2, fact)), Invariant::Monotonic);
-        assert_eq!(broken(cluster.disk(2, truncated(2))), Invariant::Monotonic);
+        assert_eq!(
+            expect_violation(cluster.clone().raft(2, fact)),
+            Invariant::Monotonic
+        );
+        assert_eq!(
+            expect_violation(cluster.report_disk_write(2, truncation(2))),
+            Invariant::Monotonic
+        );
     }
 
     #[test]
@@ -251,15 +269,18 @@ mod tests {
             last: at(2, 1),
             prefix_hash: 0,
         };
-        assert_eq!(broken(cluster.raft(2, fact)), Invariant::Monotonic);
+        assert_eq!(
+            expect_violation(cluster.raft(2, fact)),
+            Invariant::Monotonic
+        );
     }
 
     #[test]
     fn split_replacing_empty_peer_keeps_its_vote() {
         let mut cluster = TestCluster::settled();
-        let brought = cluster.started(2);
-        let mut blank = brought.clone();
-        let promised = HardState {
+        let template = cluster.started_fact(2);
+        let mut blank = template.clone();
+        let voted = HardState {
             term: term(6),
             vote: Some(peer(1)),
             commit: LogIndex::ZERO,
@@ -273,13 +294,15 @@ mod tests {
         } = &mut blank
         {
             *name = peer(4);
-            *hard_state = promised;
+            *hard_state = voted;
             entries.clear();
             *applied = LogIndex::ZERO;
         }
-        cluster.fact(4, blank).expect("a message made it");
+        cluster
+            .report_fact(4, blank)
+            .expect("a message may create an empty peer");
         let starts = |state: HardState| {
-            let mut child = brought.clone();
+            let mut child = template.clone();
             if let FactBody::Started {
                 peer: name,
                 hard_state,
@@ -291,18 +314,20 @@ mod tests {
             }
             child
         };
-        let forgot = starts(HardState {
+        let changed_vote = starts(HardState {
             vote: Some(peer(2)),
-            ..promised
+            ..voted
         });
         assert_eq!(
-            broken(cluster.clone().fact(4, forgot)),
+            expect_violation(cluster.clone().report_fact(4, changed_vote)),
             Invariant::Monotonic
         );
-        let kept = starts(promised);
-        cluster.fact(4, kept.clone()).expect("the split's own");
+        let kept = starts(voted);
+        cluster
+            .report_fact(4, kept.clone())
+            .expect("the split may initialize the peer");
         let written = |peers: &[PeerMeta]| DiskChange {
-            peer: Some(PeerOnDisk::Here {
+            peer: Some(PeerOnDisk::Present {
                 peer: peer(4),
                 region: Region {
                     id: REGION,
@@ -314,22 +339,33 @@ mod tests {
             }),
             ..DiskChange::default()
         };
-        cluster.disk(4, written(&[])).expect("the blank one's");
-        cluster.clone().fact(4, kept.clone()).expect("not made yet");
+        cluster
+            .report_disk_write(4, written(&[]))
+            .expect("the empty peer may write");
+        cluster
+            .clone()
+            .report_fact(4, kept.clone())
+            .expect("the peer is still uninitialized");
         let (id, store) = (peer(4), StoreId::new(4));
-        let made = cluster.disk(4, written(&[PeerMeta { id, store }]));
-        made.expect("the split's own");
-        assert_eq!(broken(cluster.fact(4, kept)), Invariant::Monotonic);
+        let created = cluster.report_disk_write(4, written(&[PeerMeta { id, store }]));
+        created.expect("the split may initialize the peer");
+        assert_eq!(
+            expect_violation(cluster.report_fact(4, kept)),
+            Invariant::Monotonic
+        );
     }
 
     /// Restarts peer 2 with a modified disk and returns the violated invariant.
     fn restart_with(change: impl FnOnce(&mut FactBody)) -> Invariant {
         let mut cluster = TestCluster::settled();
         cluster.elect(2, 2, &[3]);
-        let mut started = cluster.started(2);
-        cluster.clone().fact(2, started.clone()).expect("as it was");
+        let mut started = cluster.started_fact(2);
+        cluster
+            .clone()
+            .report_fact(2, started.clone())
+            .expect("an unchanged restart should pass");
         change(&mut started);
-        broken(cluster.fact(2, started))
+        expect_violation(cluster.report_fact(2, started))
     }
 
     #[test]
@@ -377,7 +413,7 @@ mod tests {
         let entry = cluster.peers[&1].log[3];
         cluster
             .observe(1, crate::Observation::Down)
-            .expect("crashed");
+            .expect("a crash should pass");
         let change = DiskChange {
             log: Some(LogChange {
                 from: index(4),
@@ -385,10 +421,13 @@ mod tests {
             }),
             ..DiskChange::default()
         };
-        let before = cluster.started(1);
+        let before = cluster.started_fact(1);
         cluster
-            .disk(1, change)
-            .expect("it reached the disk all the same");
-        assert_eq!(broken(cluster.fact(1, before)), Invariant::Monotonic);
+            .report_disk_write(1, change)
+            .expect("a write may complete after a crash");
+        assert_eq!(
+            expect_violation(cluster.report_fact(1, before)),
+            Invariant::Monotonic
+        );
     }
 }

@@ -8,7 +8,7 @@ use crate::replica::Replica;
 use crate::violation::{CheckResult, Invariant, failure};
 
 /// Checks a vote in the current term. A candidate votes for itself.
-pub(crate) fn given(replica: &Replica, candidate: PeerId) -> CheckResult {
+pub(crate) fn check_vote(replica: &Replica, candidate: PeerId) -> CheckResult {
     match replica.vote {
         Some(vote) if vote != candidate => {
             let (peer, term) = (replica.peer, replica.term);
@@ -20,7 +20,7 @@ pub(crate) fn given(replica: &Replica, candidate: PeerId) -> CheckResult {
 }
 
 /// Checks that a hard state write does not change or clear the vote within a term.
-pub(crate) fn written(replica: &Replica, next: HardState) -> CheckResult {
+pub(crate) fn check_write(replica: &Replica, next: HardState) -> CheckResult {
     let before = replica.disk.hard_state;
     match before.vote {
         Some(vote) if next.term == before.term && next.vote != Some(vote) => {
@@ -41,10 +41,10 @@ pub(crate) fn written(replica: &Replica, next: HardState) -> CheckResult {
 mod tests {
     use super::*;
     use crate::observation::DiskChange;
-    use crate::test_cluster::{TestCluster, broken, peer, term};
+    use crate::test_cluster::{TestCluster, expect_violation, peer, term};
     use types::raft::Role;
 
-    fn disk(vote: Option<u64>, in_term: u64) -> DiskChange {
+    fn hard_state_write(vote: Option<u64>, in_term: u64) -> DiskChange {
         let hard_state = HardState {
             term: term(in_term),
             vote: vote.map(peer),
@@ -58,57 +58,73 @@ mod tests {
 
     #[test]
     fn vote_may_repeat_and_resets_in_next_term() {
-        let mut cluster = TestCluster::of(3);
+        let mut cluster = TestCluster::new(3);
         cluster.elect(1, 1, &[2, 3]);
-        cluster.voted(2, 1, 1).expect("asked again");
-        cluster.disk(2, disk(Some(1), 1)).expect("the same vote");
+        cluster
+            .report_vote(2, 1, 1)
+            .expect("a vote may be repeated");
+        cluster
+            .report_disk_write(2, hard_state_write(Some(1), 1))
+            .expect("the same vote may be rewritten");
         cluster.elect(3, 2, &[1, 2]);
         assert_eq!(cluster.checker.counts().elections, 2);
     }
 
     #[test]
     fn detects_double_vote_in_memory() {
-        let mut cluster = TestCluster::of(3);
+        let mut cluster = TestCluster::new(3);
         cluster.elect(1, 1, &[2]);
         assert_eq!(
-            broken(cluster.clone().voted(2, 3, 1)),
+            expect_violation(cluster.clone().report_vote(2, 3, 1)),
             Invariant::OneVotePerTerm
         );
         assert_eq!(
-            broken(cluster.role(2, Role::Candidate, 1)),
+            expect_violation(cluster.report_role(2, Role::Candidate, 1)),
             Invariant::OneVotePerTerm
         );
     }
 
     #[test]
     fn detects_changed_or_cleared_vote_on_disk() {
-        let mut cluster = TestCluster::of(3);
+        let mut cluster = TestCluster::new(3);
         cluster
-            .disk(2, disk(None, 1))
-            .expect("a term without a vote");
+            .report_disk_write(2, hard_state_write(None, 1))
+            .expect("a term may have no vote");
         cluster
-            .disk(2, disk(Some(1), 1))
-            .expect("the vote of that term");
+            .report_disk_write(2, hard_state_write(Some(1), 1))
+            .expect("the first vote should pass");
         assert_eq!(
-            broken(cluster.clone().disk(2, disk(Some(3), 1))),
+            expect_violation(
+                cluster
+                    .clone()
+                    .report_disk_write(2, hard_state_write(Some(3), 1))
+            ),
             Invariant::OneVotePerTerm
         );
         assert_eq!(
-            broken(cluster.clone().disk(2, disk(None, 1))),
+            expect_violation(
+                cluster
+                    .clone()
+                    .report_disk_write(2, hard_state_write(None, 1))
+            ),
             Invariant::OneVotePerTerm
         );
-        cluster.disk(2, disk(Some(3), 2)).expect("another term");
+        cluster
+            .report_disk_write(2, hard_state_write(Some(3), 2))
+            .expect("a new term allows a new vote");
     }
 
     #[test]
     fn unpersisted_vote_lost_in_crash_is_ignored() {
-        let mut cluster = TestCluster::of(3);
+        let mut cluster = TestCluster::new(3);
         cluster.enter_term(2, 1);
         cluster.persist(2);
-        cluster.voted(2, 1, 1).expect("the first");
+        cluster
+            .report_vote(2, 1, 1)
+            .expect("the first vote should pass");
         cluster.restart(2);
         cluster
-            .voted(2, 3, 1)
-            .expect("nobody was told of the first");
+            .report_vote(2, 3, 1)
+            .expect("the first vote was never sent");
     }
 }

@@ -7,7 +7,7 @@ use crate::replica::{Replica, Start};
 use crate::violation::{CheckResult, Invariant, failure};
 
 /// Checks the order of the indexes loaded from disk.
-pub(crate) fn started(start: &Start<'_>) -> CheckResult {
+pub(crate) fn check_start(start: &Start<'_>) -> CheckResult {
     let (truncated, applied) = (start.truncated.index, start.applied);
     let (commit, last) = (start.hard_state.commit, start.last().index);
     if truncated <= applied && applied <= commit && commit <= last {
@@ -26,7 +26,7 @@ pub(crate) fn started(start: &Start<'_>) -> CheckResult {
 }
 
 /// The commit index must not exceed the last log index.
-pub(crate) fn committed(replica: &Replica, to: LogIndex) -> CheckResult {
+pub(crate) fn check_commit(replica: &Replica, to: LogIndex) -> CheckResult {
     let last = replica.log.last_index();
     if to <= last {
         return Ok(());
@@ -36,7 +36,7 @@ pub(crate) fn committed(replica: &Replica, to: LogIndex) -> CheckResult {
 }
 
 /// Applied entries must be committed and persisted locally.
-pub(crate) fn applied(replica: &Replica, to: LogIndex) -> CheckResult {
+pub(crate) fn check_apply(replica: &Replica, to: LogIndex) -> CheckResult {
     if to > replica.commit {
         let message = format!(
             "{} applied {to} but committed only {}",
@@ -56,12 +56,12 @@ pub(crate) fn applied(replica: &Replica, to: LogIndex) -> CheckResult {
 }
 
 /// Only applied data can be written to disk.
-pub(crate) fn flushed(replica: &Replica, to: LogIndex) -> CheckResult {
-    behind_applied(replica, "flushed", to)
+pub(crate) fn check_flush(replica: &Replica, to: LogIndex) -> CheckResult {
+    check_within_applied(replica, "flushed", to)
 }
 
 /// Only applied entries can be compacted.
-pub(crate) fn compacted(replica: &Replica, to: LogPosition) -> CheckResult {
+pub(crate) fn check_compaction(replica: &Replica, to: LogPosition) -> CheckResult {
     if let Some(term) = replica.log.term(to.index)
         && term != to.term
     {
@@ -71,17 +71,17 @@ pub(crate) fn compacted(replica: &Replica, to: LogPosition) -> CheckResult {
         );
         return Err(replica.failure(Invariant::Order, to.index, message));
     }
-    behind_applied(replica, "compacted its log", to.index)
+    check_within_applied(replica, "compacted its log", to.index)
 }
 
 /// A snapshot may contain only applied entries.
-pub(crate) fn snapshot_sent(replica: &Replica, last: LogIndex) -> CheckResult {
-    behind_applied(replica, "sent a snapshot", last)
+pub(crate) fn check_snapshot_sent(replica: &Replica, last: LogIndex) -> CheckResult {
+    check_within_applied(replica, "sent a snapshot", last)
 }
 
 /// The persisted truncated index must not exceed the persisted applied index, or the entries in
 /// between would be lost.
-pub(crate) fn written(replica: &Replica) -> CheckResult {
+pub(crate) fn check_write(replica: &Replica) -> CheckResult {
     let (truncated, applied) = (replica.disk.log.truncated().index, replica.disk.applied);
     if truncated <= applied {
         return Ok(());
@@ -91,13 +91,13 @@ pub(crate) fn written(replica: &Replica) -> CheckResult {
     Err(replica.failure(Invariant::Order, truncated, message))
 }
 
-fn behind_applied(replica: &Replica, what: &str, to: LogIndex) -> CheckResult {
-    let reached = replica.reached();
+fn check_within_applied(replica: &Replica, action: &str, to: LogIndex) -> CheckResult {
+    let reached = replica.applied_or_restored();
     if to <= reached {
         return Ok(());
     }
     let message = format!(
-        "{} {what} up to {to} but applied only {reached}",
+        "{} {action} up to {to} but applied only {reached}",
         replica.peer
     );
     Err(replica.failure(Invariant::Order, to, message))
@@ -107,7 +107,7 @@ fn behind_applied(replica: &Replica, what: &str, to: LogIndex) -> CheckResult {
 mod tests {
     use super::*;
     use crate::observation::DiskChange;
-    use crate::test_cluster::{TestCluster, at, broken, index};
+    use crate::test_cluster::{TestCluster, at, expect_violation, index};
     use types::raft::{EntryKind, HardState, MessageBody, RaftFact, Snapshot};
     use types::view::FactBody;
 
@@ -116,8 +116,8 @@ mod tests {
         let mut cluster = TestCluster::settled();
         let to = index(3);
         cluster
-            .fact(1, FactBody::Flushed { to })
-            .expect("it is applied");
+            .report_fact(1, FactBody::Flushed { to })
+            .expect("the entry is applied");
         cluster.compact(1);
         cluster.persist(2);
         cluster.restart(2);
@@ -132,7 +132,10 @@ mod tests {
         cluster.persist(1);
         cluster.replicate(1, 2);
         cluster.commit(1);
-        assert_eq!(broken(cluster.followed(3, 4)), Invariant::Order);
+        assert_eq!(
+            expect_violation(cluster.report_follower_commit(3, 4)),
+            Invariant::Order
+        );
     }
 
     #[test]
@@ -140,7 +143,10 @@ mod tests {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
-        assert_eq!(broken(cluster.applied(1, 4, 1)), Invariant::Order);
+        assert_eq!(
+            expect_violation(cluster.report_apply(1, 4, 1)),
+            Invariant::Order
+        );
     }
 
     #[test]
@@ -150,15 +156,17 @@ mod tests {
         cluster.persist(1);
         cluster.replicate(1, 2);
         cluster.commit(1);
-        cluster.copy(1, 3);
-        cluster.follow(3, 4);
+        cluster.copy_log(1, 3);
+        cluster.advance_commit(3, 4);
         let hash = cluster.hash(3, 4) + 1;
         assert_eq!(
-            broken(cluster.clone().applied(3, 4, hash)),
+            expect_violation(cluster.clone().report_apply(3, 4, hash)),
             Invariant::Order
         );
         cluster.persist(3);
-        cluster.applied(3, 4, hash).expect("now it is");
+        cluster
+            .report_apply(3, 4, hash)
+            .expect("the entry is persisted");
     }
 
     #[test]
@@ -169,16 +177,25 @@ mod tests {
         cluster.replicate(1, 2);
         cluster.commit(1);
         let flushed = FactBody::Flushed { to: index(4) };
-        assert_eq!(broken(cluster.clone().fact(1, flushed)), Invariant::Order);
+        assert_eq!(
+            expect_violation(cluster.clone().report_fact(1, flushed)),
+            Invariant::Order
+        );
         let compacted = RaftFact::Compacted { to: at(4, 1) };
-        assert_eq!(broken(cluster.raft(1, compacted)), Invariant::Order);
+        assert_eq!(
+            expect_violation(cluster.raft(1, compacted)),
+            Invariant::Order
+        );
     }
 
     #[test]
     fn detects_compaction_with_wrong_term() {
         let mut cluster = TestCluster::settled();
         let compacted = RaftFact::Compacted { to: at(2, 2) };
-        assert_eq!(broken(cluster.raft(1, compacted)), Invariant::Order);
+        assert_eq!(
+            expect_violation(cluster.raft(1, compacted)),
+            Invariant::Order
+        );
     }
 
     #[test]
@@ -197,11 +214,11 @@ mod tests {
             snapshot: Box::new(snapshot),
         };
         assert_eq!(
-            broken(cluster.clone().sent(1, 3, 1, body.clone())),
+            expect_violation(cluster.clone().send(1, 3, 1, body.clone())),
             Invariant::Order
         );
         cluster.apply(1);
-        cluster.sent(1, 3, 1, body).expect("now it is");
+        cluster.send(1, 3, 1, body).expect("the entry is applied");
     }
 
     #[test]
@@ -212,7 +229,10 @@ mod tests {
             applied: Some(index(2)),
             ..DiskChange::default()
         };
-        assert_eq!(broken(cluster.disk(1, change)), Invariant::Order);
+        assert_eq!(
+            expect_violation(cluster.report_disk_write(1, change)),
+            Invariant::Order
+        );
     }
 
     #[test]
@@ -229,11 +249,11 @@ mod tests {
                 entries: &[],
                 applied: index(applied),
             };
-            super::started(&started).is_ok()
+            super::check_start(&started).is_ok()
         };
         assert!(start(5, 5, 5));
-        assert!(!start(5, 4, 5), "the log begins behind the data");
-        assert!(!start(5, 5, 4), "applied is not committed");
-        assert!(!start(5, 5, 6), "committed is not there");
+        assert!(!start(5, 4, 5), "truncated index exceeds applied index");
+        assert!(!start(5, 5, 4), "applied index exceeds commit index");
+        assert!(!start(5, 5, 6), "commit index exceeds last index");
     }
 }

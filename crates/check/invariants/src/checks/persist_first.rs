@@ -18,74 +18,88 @@ use crate::replica::Replica;
 use crate::violation::{CheckResult, FailedCheck, Invariant, failure};
 
 /// A candidate may count its own vote only after persisting it.
-pub(crate) fn own_vote(replica: &Replica) -> CheckResult {
+pub(crate) fn check_own_vote(replica: &Replica) -> CheckResult {
     let durable = replica.disk.hard_state;
     if durable.term == replica.term && durable.vote == Some(replica.peer) {
         return Ok(());
     }
-    let what = format!("counted its own vote in {}", replica.term);
-    Err(not_persisted(replica, replica.term, LogIndex::ZERO, &what))
+    let action = format!("counted its own vote in {}", replica.term);
+    Err(not_persisted(
+        replica,
+        replica.term,
+        LogIndex::ZERO,
+        &action,
+    ))
 }
 
 /// A new leader must have persisted its term.
-pub(crate) fn elected(replica: &Replica, term: Term) -> CheckResult {
+pub(crate) fn check_election(replica: &Replica, term: Term) -> CheckResult {
     if replica.disk.hard_state.term == term {
         return Ok(());
     }
-    let what = format!("became leader of {term}");
-    Err(not_persisted(replica, term, LogIndex::ZERO, &what))
+    let action = format!("became leader of {term}");
+    Err(not_persisted(replica, term, LogIndex::ZERO, &action))
 }
 
 /// Checks a peer's report that its log is persisted up to `to`.
-pub(crate) fn reported_durable(replica: &Replica, to: LogIndex) -> CheckResult {
-    own_log(replica, to, "treated its log as durable")
+pub(crate) fn check_durable_report(replica: &Replica, to: LogIndex) -> CheckResult {
+    check_log_persisted(replica, to, "treated its log as durable")
 }
 
 /// A leader's own match index must not exceed its persisted log.
-pub(crate) fn own_match(replica: &Replica, matched: &[(PeerId, LogIndex)]) -> CheckResult {
+pub(crate) fn check_own_match(replica: &Replica, matched: &[(PeerId, LogIndex)]) -> CheckResult {
     match matched.iter().find(|(peer, _)| *peer == replica.peer) {
-        Some((_, index)) => own_log(replica, *index, "counted its own log"),
+        Some((_, index)) => check_log_persisted(replica, *index, "counted its own log"),
         None => Ok(()),
     }
 }
 
 /// Checks an outgoing message. `leader` is the leader of the message's term, if known.
-pub(crate) fn sent(replica: &Replica, message: &Message, leader: Option<&Replica>) -> CheckResult {
+pub(crate) fn check_message(
+    replica: &Replica,
+    message: &Message,
+    leader: Option<&Replica>,
+) -> CheckResult {
     match &message.body {
-        MessageBody::RequestVote { last, .. } => vote_request(replica, message.term, *last),
+        MessageBody::RequestVote { last, .. } => check_vote_request(replica, message.term, *last),
         MessageBody::RequestVoteResponse { granted: true, .. } => {
-            let what = format!("voted for {} in {}", message.to, message.term);
-            vote(replica, message.term, message.to, &what)
+            let action = format!("voted for {} in {}", message.to, message.term);
+            check_vote_persisted(replica, message.term, message.to, &action)
         }
         MessageBody::AppendResponse {
             result: AppendResult::Matched { index },
-        } => acceptance(replica, message.term, *index, leader),
+        } => check_append_ack(replica, message.term, *index, leader),
         _ => Ok(()),
     }
 }
 
 /// A vote request implies that the candidate has persisted its own vote and its log. The log is
 /// checked only during the candidacy: afterward it may grow, and responses are ignored.
-fn vote_request(replica: &Replica, term: Term, last: LogPosition) -> CheckResult {
-    let what = format!("requested votes in {term}");
-    vote(replica, term, replica.peer, &what)?;
+fn check_vote_request(replica: &Replica, term: Term, last: LogPosition) -> CheckResult {
+    let action = format!("requested votes in {term}");
+    check_vote_persisted(replica, term, replica.peer, &action)?;
     let is_candidate = replica.role == Role::Candidate && replica.term == term;
     if is_candidate && replica.disk.log.last() != last {
-        let what = format!("claimed a log up to {last}");
-        return Err(not_persisted(replica, term, last.index, &what));
+        let action = format!("claimed a log up to {last}");
+        return Err(not_persisted(replica, term, last.index, &action));
     }
     Ok(())
 }
 
-fn vote(replica: &Replica, term: Term, candidate: PeerId, what: &str) -> CheckResult {
+fn check_vote_persisted(
+    replica: &Replica,
+    term: Term,
+    candidate: PeerId,
+    action: &str,
+) -> CheckResult {
     let durable = replica.disk.hard_state;
     if durable.term > term || durable.term == term && durable.vote == Some(candidate) {
         return Ok(());
     }
-    Err(not_persisted(replica, term, LogIndex::ZERO, what))
+    Err(not_persisted(replica, term, LogIndex::ZERO, action))
 }
 
-fn acceptance(
+fn check_append_ack(
     replica: &Replica,
     term: Term,
     index: LogIndex,
@@ -93,50 +107,50 @@ fn acceptance(
 ) -> CheckResult {
     let disk = &replica.disk;
     // Format the message lazily, since only a violation needs it.
-    let what = || format!("accepted the log up to {index} in {term}");
+    let action = || format!("accepted the log up to {index} in {term}");
     if disk.hard_state.term < term || !disk.log.covers(index) {
-        return Err(not_persisted(replica, term, index, &what()));
+        return Err(not_persisted(replica, term, index, &action()));
     }
     let Some(leader) = leader else {
         return Ok(());
     };
     // A leader never overwrites its log during its term, so its current entry is the one it sent.
     match leader.log.term(index) {
-        Some(theirs)
+        Some(leader_term)
             if !disk.log.holds(LogPosition {
                 index,
-                term: theirs,
+                term: leader_term,
             }) =>
         {
-            let what = what();
-            let what = format!("{what}, where the leader has an entry from {theirs}");
-            Err(not_persisted(replica, term, index, &what))
+            let action = action();
+            let action = format!("{action}, where the leader has an entry from {leader_term}");
+            Err(not_persisted(replica, term, index, &action))
         }
         None if index > leader.log.last_index() => {
-            let what = what();
-            let what = format!("{what}, whose leader's log ends at {}", leader.log.last());
-            Err(not_persisted(replica, term, index, &what))
+            let action = action();
+            let action = format!("{action}, whose leader's log ends at {}", leader.log.last());
+            Err(not_persisted(replica, term, index, &action))
         }
         _ => Ok(()),
     }
 }
 
-fn own_log(replica: &Replica, to: LogIndex, what: &str) -> CheckResult {
+fn check_log_persisted(replica: &Replica, to: LogIndex, action: &str) -> CheckResult {
     if replica.is_durable(to) {
         return Ok(());
     }
-    let what = format!("{what} up to {to}");
-    Err(not_persisted(replica, replica.term, to, &what))
+    let action = format!("{action} up to {to}");
+    Err(not_persisted(replica, replica.term, to, &action))
 }
 
-fn not_persisted(replica: &Replica, term: Term, index: LogIndex, what: &str) -> FailedCheck {
+fn not_persisted(replica: &Replica, term: Term, index: LogIndex, action: &str) -> FailedCheck {
     let disk = &replica.disk;
     let vote = disk
         .hard_state
         .vote
         .map_or("none".to_owned(), |peer| peer.to_string());
     let message = format!(
-        "{} {what}; its disk holds {}, vote {vote}, log up to {}",
+        "{} {action}; its disk holds {}, vote {vote}, log up to {}",
         replica.peer,
         disk.hard_state.term,
         disk.log.last()
@@ -148,10 +162,10 @@ fn not_persisted(replica: &Replica, term: Term, index: LogIndex, what: &str) -> 
 mod tests {
     use super::*;
     use crate::observation::{DiskChange, LogChange};
-    use crate::test_cluster::{TestCluster, at, broken, index, peer, term};
+    use crate::test_cluster::{TestCluster, at, expect_violation, index, peer, term};
     use types::raft::{CommitEvidence, EntryKind, HardState, RaftFact, Snapshot};
 
-    const BROKEN: Invariant = Invariant::PersistBeforePromise;
+    const VIOLATED: Invariant = Invariant::PersistBeforePromise;
 
     fn request(last: LogPosition) -> MessageBody {
         MessageBody::RequestVote {
@@ -163,7 +177,7 @@ mod tests {
 
     #[test]
     fn messages_without_promises_need_no_persistence() {
-        let mut cluster = TestCluster::of(3);
+        let mut cluster = TestCluster::new(3);
         cluster.enter_term(1, 7);
         let (last, commit) = (at(9, 6), at(3, 6));
         let result = AppendResult::Rejected {
@@ -187,22 +201,29 @@ mod tests {
             },
         ];
         for body in free {
-            cluster.sent(1, 2, 7, body).expect("it claims nothing");
+            cluster
+                .send(1, 2, 7, body)
+                .expect("the message needs no persistence");
         }
     }
 
     #[test]
     fn detects_vote_sent_before_persisted() {
-        let mut cluster = TestCluster::of(3);
+        let mut cluster = TestCluster::new(3);
         cluster.campaign(1, 1);
         cluster.enter_term(2, 1);
-        cluster.voted(2, 1, 1).expect("in memory");
-        assert_eq!(broken(cluster.clone().granted(2, 1, 1)), BROKEN);
+        cluster
+            .report_vote(2, 1, 1)
+            .expect("an in-memory change should pass");
+        assert_eq!(
+            expect_violation(cluster.clone().send_vote(2, 1, 1)),
+            VIOLATED
+        );
         cluster.persist(2);
         let violation = cluster
-            .granted(2, 1, 1)
+            .send_vote(2, 1, 1)
             .expect_err("only the term is durable");
-        assert_eq!(violation.invariant, BROKEN);
+        assert_eq!(violation.invariant, VIOLATED);
         assert!(
             violation.message.contains("its disk holds T1, vote none"),
             "{violation}"
@@ -211,42 +232,49 @@ mod tests {
 
     #[test]
     fn detects_vote_differing_from_disk() {
-        let mut cluster = TestCluster::of(3);
+        let mut cluster = TestCluster::new(3);
         cluster.campaign(1, 1);
         cluster.grant(2, 1, 1);
-        assert_eq!(broken(cluster.granted(2, 3, 1)), BROKEN);
+        assert_eq!(expect_violation(cluster.send_vote(2, 3, 1)), VIOLATED);
     }
 
     #[test]
     fn stale_vote_is_allowed_after_higher_term_persists() {
-        let mut cluster = TestCluster::of(3);
+        let mut cluster = TestCluster::new(3);
         cluster.campaign(1, 1);
         cluster.grant(2, 1, 1);
         cluster.enter_term(2, 2);
         cluster.persist(2);
         cluster
-            .granted(2, 1, 1)
-            .expect("it can no longer be broken");
+            .send_vote(2, 1, 1)
+            .expect("the vote can no longer change");
         cluster
-            .sent(1, 3, 1, request(at(0, 0)))
-            .expect("still a candidate");
+            .send(1, 3, 1, request(at(0, 0)))
+            .expect("peer 1 is still a candidate");
     }
 
     #[test]
     fn detects_vote_request_before_hard_state_persists() {
-        let mut cluster = TestCluster::of(3);
+        let mut cluster = TestCluster::new(3);
         cluster.enter_term(1, 1);
-        cluster.role(1, Role::Candidate, 1).expect("in memory");
-        assert_eq!(broken(cluster.sent(1, 2, 1, request(at(0, 0)))), BROKEN);
+        cluster
+            .report_role(1, Role::Candidate, 1)
+            .expect("an in-memory change should pass");
+        assert_eq!(
+            expect_violation(cluster.send(1, 2, 1, request(at(0, 0)))),
+            VIOLATED
+        );
     }
 
     #[test]
     fn detects_vote_request_claiming_unpersisted_log() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
-        cluster.copy(1, 2);
+        cluster.copy_log(1, 2);
         cluster.enter_term(2, 2);
-        cluster.role(2, Role::Candidate, 2).expect("in memory");
+        cluster
+            .report_role(2, Role::Candidate, 2)
+            .expect("an in-memory change should pass");
         cluster.peer_mut(2).hard_state.vote = Some(peer(2));
         let hard_state = Some(HardState {
             term: term(2),
@@ -257,38 +285,53 @@ mod tests {
             hard_state,
             ..DiskChange::default()
         };
-        cluster.disk(2, change).expect("term and vote alone");
+        cluster
+            .report_disk_write(2, change)
+            .expect("the hard state may be written alone");
         assert_eq!(
-            broken(cluster.clone().sent(2, 3, 2, request(at(4, 1)))),
-            BROKEN
+            expect_violation(cluster.clone().send(2, 3, 2, request(at(4, 1)))),
+            VIOLATED
         );
         cluster.persist(2);
-        cluster.sent(2, 3, 2, request(at(4, 1))).expect("now it is");
+        cluster
+            .send(2, 3, 2, request(at(4, 1)))
+            .expect("the log is persisted");
     }
 
     #[test]
     fn detects_own_vote_counted_before_persisted() {
-        let mut cluster = TestCluster::of(1);
+        let mut cluster = TestCluster::new(1);
         cluster.enter_term(1, 1);
-        cluster.role(1, Role::Candidate, 1).expect("in memory");
-        assert_eq!(broken(cluster.clone().vote_counted(1, 1)), BROKEN);
-        assert_eq!(broken(cluster.role(1, Role::Leader, 1)), BROKEN);
+        cluster
+            .report_role(1, Role::Candidate, 1)
+            .expect("an in-memory change should pass");
+        assert_eq!(expect_violation(cluster.clone().count_vote(1, 1)), VIOLATED);
+        assert_eq!(
+            expect_violation(cluster.report_role(1, Role::Leader, 1)),
+            VIOLATED
+        );
     }
 
     #[test]
     fn detects_ack_before_entries_or_term_persist() {
         let mut cluster = TestCluster::settled();
         cluster.append(1, EntryKind::Normal);
-        cluster.copy(1, 2);
-        assert_eq!(broken(cluster.accepted(2, 1, 1, 4)), BROKEN);
+        cluster.copy_log(1, 2);
+        assert_eq!(
+            expect_violation(cluster.send_append_ack(2, 1, 1, 4)),
+            VIOLATED
+        );
         let mut cluster = TestCluster::settled();
         cluster.elect(3, 2, &[1]);
         cluster.enter_term(2, 2);
-        assert_eq!(broken(cluster.accepted(2, 3, 2, 3)), BROKEN);
+        assert_eq!(
+            expect_violation(cluster.send_append_ack(2, 3, 2, 3)),
+            VIOLATED
+        );
         cluster.persist(2);
         cluster
-            .accepted(2, 3, 2, 3)
-            .expect("the entries were there before");
+            .send_append_ack(2, 3, 2, 3)
+            .expect("the entries are already persisted");
     }
 
     #[test]
@@ -300,15 +343,15 @@ mod tests {
         cluster.follow_leader(1, 2, 2);
         cluster.persist(1);
         assert_eq!(
-            broken(cluster.clone().accepted(1, 2, 2, 4)),
-            BROKEN,
-            "its own tail"
+            expect_violation(cluster.clone().send_append_ack(1, 2, 2, 4)),
+            VIOLATED,
+            "the entry is beyond the leader's log"
         );
         cluster.append(2, EntryKind::NoOp);
         assert_eq!(
-            broken(cluster.accepted(1, 2, 2, 4)),
-            BROKEN,
-            "another entry"
+            expect_violation(cluster.send_append_ack(1, 2, 2, 4)),
+            VIOLATED,
+            "the leader has a different entry"
         );
     }
 
@@ -320,7 +363,9 @@ mod tests {
         cluster.replicate(1, 2);
         cluster.enter_term(2, 2);
         cluster.persist(2);
-        cluster.accepted(2, 1, 1, 4).expect("true, if late");
+        cluster
+            .send_append_ack(2, 1, 1, 4)
+            .expect("the entry is still on disk");
         let change = DiskChange {
             log: Some(LogChange {
                 from: index(4),
@@ -328,21 +373,28 @@ mod tests {
             }),
             ..DiskChange::default()
         };
-        cluster.disk(2, change).expect("nobody committed it");
-        assert_eq!(broken(cluster.accepted(2, 1, 1, 4)), BROKEN);
+        cluster
+            .report_disk_write(2, change)
+            .expect("the entry is uncommitted");
+        assert_eq!(
+            expect_violation(cluster.send_append_ack(2, 1, 1, 4)),
+            VIOLATED
+        );
     }
 
     #[test]
     fn ack_below_truncated_index_is_allowed() {
         let mut cluster = TestCluster::settled();
         cluster.compact(2);
-        cluster.accepted(2, 1, 1, 2).expect("applied and gone");
+        cluster
+            .send_append_ack(2, 1, 1, 2)
+            .expect("the entry is compacted");
     }
 
     #[test]
     fn detects_snapshot_ack_before_persisted() {
         let mut cluster = TestCluster::settled();
-        cluster.start(4).expect("a new peer");
+        cluster.start(4).expect("a new peer should start");
         cluster.follow_leader(4, 1, 1);
         cluster.persist(4);
         let snapshot = Snapshot {
@@ -353,7 +405,7 @@ mod tests {
         };
         let (last, prefix_hash) = (snapshot.last, snapshot.prefix_hash);
         cluster
-            .sent(
+            .send(
                 1,
                 4,
                 1,
@@ -361,17 +413,26 @@ mod tests {
                     snapshot: Box::new(snapshot),
                 },
             )
-            .expect("it is applied");
+            .expect("the snapshot's entries are applied");
         let restored = RaftFact::SnapshotRestored { last, prefix_hash };
-        cluster.raft(4, restored).expect("in memory");
-        assert_eq!(broken(cluster.clone().accepted(4, 1, 1, 3)), BROKEN);
+        cluster
+            .raft(4, restored)
+            .expect("an in-memory change should pass");
+        assert_eq!(
+            expect_violation(cluster.clone().send_append_ack(4, 1, 1, 3)),
+            VIOLATED
+        );
         let change = DiskChange {
             truncated: Some(last),
             applied: Some(last.index),
             ..DiskChange::default()
         };
-        cluster.disk(4, change).expect("it is written");
-        cluster.accepted(4, 1, 1, 3).expect("now it is");
+        cluster
+            .report_disk_write(4, change)
+            .expect("the snapshot write should pass");
+        cluster
+            .send_append_ack(4, 1, 1, 3)
+            .expect("the snapshot is persisted");
         assert_eq!(cluster.checker.counts().snapshots, 1);
     }
 
@@ -381,8 +442,8 @@ mod tests {
         let last = cluster.append(1, EntryKind::Normal);
         let to = index(last);
         assert_eq!(
-            broken(cluster.clone().raft(1, RaftFact::Durable { to })),
-            BROKEN
+            expect_violation(cluster.clone().raft(1, RaftFact::Durable { to })),
+            VIOLATED
         );
         cluster.replicate(1, 2);
         cluster.replicate(1, 3);
@@ -391,6 +452,9 @@ mod tests {
             term: term(1),
             joint: None,
         };
-        assert_eq!(broken(cluster.committed(1, last, evidence)), BROKEN);
+        assert_eq!(
+            expect_violation(cluster.report_commit(1, last, evidence)),
+            VIOLATED
+        );
     }
 }

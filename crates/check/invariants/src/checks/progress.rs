@@ -8,19 +8,19 @@
 use types::id::PeerId;
 use types::raft::{LogIndex, Message, MessageBody, ProgressKind};
 
-use crate::observation::{ProgressLimits, ProgressReport, ProgressSeen};
+use crate::observation::{FollowerProgress, ProgressLimits, ProgressReport};
 use crate::replica::{FollowerView, Replica};
 use crate::violation::{CheckResult, Invariant};
 
 /// Checks a leader's view of its followers.
-pub(crate) fn check_progress(replica: &mut Replica, told: &ProgressReport<'_>) -> CheckResult {
-    if !replica.leads_in(told.term) || replica.peer != told.leader {
+pub(crate) fn check_progress(replica: &mut Replica, report: &ProgressReport<'_>) -> CheckResult {
+    if !replica.is_leader_in(report.term) || replica.peer != report.leader {
         return Ok(());
     }
-    for seen in told.seen {
-        matches_before_next(replica, seen.peer, seen.matched, seen.next)?;
-        within_limits(replica, seen, told.limits)?;
-        no_entries_during_snapshot(replica, seen)?;
+    for seen in report.seen {
+        check_match_below_next(replica, seen.peer, seen.matched, seen.next)?;
+        check_inflight_limits(replica, seen, report.limits)?;
+        check_no_entries_during_snapshot(replica, seen)?;
         let now = FollowerView {
             kind: seen.kind,
             appends: 0,
@@ -31,27 +31,27 @@ pub(crate) fn check_progress(replica: &mut Replica, told: &ProgressReport<'_>) -
 }
 
 /// Handles a `Progressed` fact, which invalidates the previous view of that follower.
-pub(crate) fn learned(
+pub(crate) fn on_progress(
     replica: &mut Replica,
     peer: PeerId,
     matched: LogIndex,
     next: LogIndex,
 ) -> CheckResult {
     replica.follower_views.remove(&peer);
-    matches_before_next(replica, peer, matched, next)
+    check_match_below_next(replica, peer, matched, next)
 }
 
 /// Counts outgoing non-empty appends.
-pub(crate) fn sent(replica: &mut Replica, message: &Message) {
+pub(crate) fn on_sent(replica: &mut Replica, message: &Message) {
     if let MessageBody::Append { entries, .. } = &message.body
         && !entries.is_empty()
-        && let Some(told) = replica.follower_views.get_mut(&message.to)
+        && let Some(report) = replica.follower_views.get_mut(&message.to)
     {
-        told.appends += 1;
+        report.appends += 1;
     }
 }
 
-fn matches_before_next(
+fn check_match_below_next(
     replica: &Replica,
     peer: PeerId,
     matched: LogIndex,
@@ -64,14 +64,18 @@ fn matches_before_next(
     Err(replica.failure(Invariant::Progress, matched, message))
 }
 
-fn within_limits(replica: &Replica, seen: &ProgressSeen, limits: ProgressLimits) -> CheckResult {
+fn check_inflight_limits(
+    replica: &Replica,
+    seen: &FollowerProgress,
+    limits: ProgressLimits,
+) -> CheckResult {
     let (peer, appends, bytes) = (seen.peer, seen.in_flight, seen.in_flight_bytes);
     let bytes_max = limits.in_flight_bytes.saturating_add(limits.append_bytes);
     let message = if seen.kind == ProgressKind::Probe && appends > 1 {
         format!("{peer} is probed with {appends} appends at once")
     } else if appends > limits.in_flight_appends {
-        let most = limits.in_flight_appends;
-        format!("{appends} appends are in flight to {peer}; the limit is {most}")
+        let limit = limits.in_flight_appends;
+        format!("{appends} appends are in flight to {peer}; the limit is {limit}")
     } else if appends > 1 && bytes > bytes_max {
         format!("{bytes} bytes are in flight to {peer}; the limit is {bytes_max}")
     } else {
@@ -80,10 +84,10 @@ fn within_limits(replica: &Replica, seen: &ProgressSeen, limits: ProgressLimits)
     Err(replica.failure(Invariant::Progress, seen.next, message))
 }
 
-fn no_entries_during_snapshot(replica: &Replica, seen: &ProgressSeen) -> CheckResult {
+fn check_no_entries_during_snapshot(replica: &Replica, seen: &FollowerProgress) -> CheckResult {
     let snapshot = ProgressKind::Snapshot;
     match replica.follower_views.get(&seen.peer) {
-        Some(told) if told.kind == snapshot && seen.kind == snapshot && told.appends > 0 => {
+        Some(report) if report.kind == snapshot && seen.kind == snapshot && report.appends > 0 => {
             let message = format!(
                 "{} was sent entries while waiting for a snapshot",
                 seen.peer
@@ -98,7 +102,9 @@ fn no_entries_during_snapshot(replica: &Replica, seen: &ProgressSeen) -> CheckRe
 mod tests {
     use super::*;
     use crate::observation::Observation;
-    use crate::test_cluster::{Outcome, REGION, TestCluster, at, broken, index, peer, term};
+    use crate::test_cluster::{
+        Outcome, REGION, TestCluster, at, expect_violation, index, peer, term,
+    };
     use bytes::Bytes;
     use types::raft::{Entry, EntryKind, RaftFact};
 
@@ -108,8 +114,12 @@ mod tests {
         append_bytes: 100,
     };
 
-    fn seen(kind: ProgressKind, in_flight: u64, in_flight_bytes: u64) -> ProgressSeen {
-        ProgressSeen {
+    fn follower_progress(
+        kind: ProgressKind,
+        in_flight: u64,
+        in_flight_bytes: u64,
+    ) -> FollowerProgress {
+        FollowerProgress {
             peer: peer(2),
             matched: index(3),
             next: index(4),
@@ -119,15 +129,15 @@ mod tests {
         }
     }
 
-    fn tell(cluster: &mut TestCluster, seen: ProgressSeen) -> Outcome {
-        let told = ProgressReport {
+    fn report_progress(cluster: &mut TestCluster, seen: FollowerProgress) -> Outcome {
+        let report = ProgressReport {
             region: REGION,
             leader: peer(1),
             term: term(1),
             limits: LIMITS,
             seen: &[seen],
         };
-        cluster.observe(1, Observation::Progress(told))
+        cluster.observe(1, Observation::Progress(report))
     }
 
     fn append(cluster: &mut TestCluster, entries: usize) {
@@ -142,10 +152,10 @@ mod tests {
             entries: vec![entry; entries].into(),
             commit: index(3),
         };
-        cluster.sent(1, 2, 1, body).expect("it left");
+        cluster.send(1, 2, 1, body).expect("the append should pass");
     }
 
-    fn learn(matched: u64, next: u64) -> RaftFact {
+    fn progress_fact(matched: u64, next: u64) -> RaftFact {
         RaftFact::Progressed {
             peer: peer(2),
             matched: index(matched),
@@ -157,78 +167,107 @@ mod tests {
     #[test]
     fn inflight_within_limits_passes() {
         let mut cluster = TestCluster::settled();
-        tell(&mut cluster, seen(ProgressKind::Probe, 1, 0)).expect("one probe");
-        tell(&mut cluster, seen(ProgressKind::Replicate, 4, 1_100)).expect("full");
-        tell(&mut cluster, seen(ProgressKind::Replicate, 1, 9_999)).expect("one large append");
-        tell(&mut cluster, seen(ProgressKind::Snapshot, 0, 0)).expect("a snapshot");
+        report_progress(&mut cluster, follower_progress(ProgressKind::Probe, 1, 0))
+            .expect("one probe is allowed");
+        report_progress(
+            &mut cluster,
+            follower_progress(ProgressKind::Replicate, 4, 1_100),
+        )
+        .expect("exactly at the limits");
+        report_progress(
+            &mut cluster,
+            follower_progress(ProgressKind::Replicate, 1, 9_999),
+        )
+        .expect("one large append is allowed");
+        report_progress(
+            &mut cluster,
+            follower_progress(ProgressKind::Snapshot, 0, 0),
+        )
+        .expect("a snapshot is allowed");
         cluster
-            .raft(1, learn(3, 4))
-            .expect("behind what it matches");
+            .raft(1, progress_fact(3, 4))
+            .expect("next index is above match index");
     }
 
     #[test]
     fn detects_match_not_below_next() {
         let mut cluster = TestCluster::settled();
         assert_eq!(
-            broken(cluster.clone().raft(1, learn(4, 4))),
+            expect_violation(cluster.clone().raft(1, progress_fact(4, 4))),
             Invariant::Progress
         );
-        let planted = ProgressSeen {
+        let invalid = FollowerProgress {
             next: index(3),
-            ..seen(ProgressKind::Replicate, 0, 0)
+            ..follower_progress(ProgressKind::Replicate, 0, 0)
         };
-        assert_eq!(broken(tell(&mut cluster, planted)), Invariant::Progress);
+        assert_eq!(
+            expect_violation(report_progress(&mut cluster, invalid)),
+            Invariant::Progress
+        );
     }
 
     #[test]
     fn detects_exceeded_inflight_limit() {
-        let planted = [
-            seen(ProgressKind::Probe, 2, 0),
-            seen(ProgressKind::Replicate, 5, 0),
-            seen(ProgressKind::Replicate, 2, 1_101),
+        let invalid = [
+            follower_progress(ProgressKind::Probe, 2, 0),
+            follower_progress(ProgressKind::Replicate, 5, 0),
+            follower_progress(ProgressKind::Replicate, 2, 1_101),
         ];
-        for planted in planted {
+        for invalid in invalid {
             let mut cluster = TestCluster::settled();
-            assert_eq!(broken(tell(&mut cluster, planted)), Invariant::Progress);
+            assert_eq!(
+                expect_violation(report_progress(&mut cluster, invalid)),
+                Invariant::Progress
+            );
         }
     }
 
     #[test]
     fn detects_entries_sent_during_snapshot() {
         let mut cluster = TestCluster::settled();
-        let waits = seen(ProgressKind::Snapshot, 0, 0);
+        let in_snapshot = follower_progress(ProgressKind::Snapshot, 0, 0);
         append(&mut cluster, 1);
-        tell(&mut cluster, waits).expect("they left before");
+        report_progress(&mut cluster, in_snapshot)
+            .expect("the entries were sent before the snapshot");
         append(&mut cluster, 0);
-        tell(&mut cluster, waits).expect("without entries it is a heartbeat");
+        report_progress(&mut cluster, in_snapshot).expect("an empty append is a heartbeat");
         append(&mut cluster, 1);
-        assert_eq!(broken(tell(&mut cluster, waits)), Invariant::Progress);
+        assert_eq!(
+            expect_violation(report_progress(&mut cluster, in_snapshot)),
+            Invariant::Progress
+        );
     }
 
     #[test]
     fn entries_may_be_sent_after_snapshot_finishes() {
         let mut cluster = TestCluster::settled();
-        let waits = seen(ProgressKind::Snapshot, 0, 0);
-        tell(&mut cluster, waits).expect("it waits");
-        cluster.raft(1, learn(3, 4)).expect("it arrived");
+        let in_snapshot = follower_progress(ProgressKind::Snapshot, 0, 0);
+        report_progress(&mut cluster, in_snapshot).expect("waiting for a snapshot is allowed");
+        cluster
+            .raft(1, progress_fact(3, 4))
+            .expect("the snapshot has finished");
         append(&mut cluster, 1);
-        tell(&mut cluster, waits).expect("the next one is on its way already");
+        report_progress(&mut cluster, in_snapshot).expect("this is a second snapshot");
         append(&mut cluster, 1);
-        tell(&mut cluster, seen(ProgressKind::Replicate, 1, 0)).expect("it arrived meanwhile");
+        report_progress(
+            &mut cluster,
+            follower_progress(ProgressKind::Replicate, 1, 0),
+        )
+        .expect("the snapshot has finished");
     }
 
     #[test]
     fn progress_from_other_term_is_ignored() {
         let mut cluster = TestCluster::settled();
-        let told = ProgressReport {
+        let report = ProgressReport {
             region: REGION,
             leader: peer(1),
             term: term(2),
             limits: LIMITS,
-            seen: &[seen(ProgressKind::Probe, 9, 0)],
+            seen: &[follower_progress(ProgressKind::Probe, 9, 0)],
         };
         cluster
-            .observe(1, Observation::Progress(told))
-            .expect("it leads term 1");
+            .observe(1, Observation::Progress(report))
+            .expect("a report from another term is ignored");
     }
 }

@@ -38,8 +38,8 @@ impl Disks<'_> {
 }
 
 /// Checks that a quorum has the entry at `to` on disk when a leader commits it.
-pub(crate) fn counted(leader: &Replica, to: LogIndex, disks: Disks<'_>) -> CheckResult {
-    if !leader.leads() {
+pub(crate) fn check_quorum_commit(leader: &Replica, to: LogIndex, disks: Disks<'_>) -> CheckResult {
+    if !leader.is_leader() {
         let message = format!(
             "{}, a {:?}, committed {to} by counting replicas",
             leader.peer, leader.role
@@ -58,12 +58,16 @@ pub(crate) fn counted(leader: &Replica, to: LogIndex, disks: Disks<'_>) -> Check
     if is_quorum(membership, |peer| disks.holds(peer, at) == Some(true)) {
         Ok(())
     } else {
-        Err(lacking(leader, at, membership, disks))
+        Err(no_quorum_failure(leader, at, membership, disks))
     }
 }
 
 /// A follower may only commit entries that some leader has committed before.
-pub(crate) fn followed(replica: &Replica, to: LogIndex, ledger: &Ledger) -> CheckResult {
+pub(crate) fn check_follower_commit(
+    replica: &Replica,
+    to: LogIndex,
+    ledger: &Ledger,
+) -> CheckResult {
     if to <= ledger.commit() {
         return Ok(());
     }
@@ -78,7 +82,7 @@ pub(crate) fn followed(replica: &Replica, to: LogIndex, ledger: &Ledger) -> Chec
 /// Checks a commit index loaded at startup that may never have been reported, because the leader
 /// crashed right after committing. The entry must still be on a quorum of either the peer's own
 /// membership or the `newest` one. Peers that never started are assumed to have the entry.
-pub(crate) fn restarted(
+pub(crate) fn check_restart(
     replica: &Replica,
     to: LogIndex,
     newest: Option<&ConfState>,
@@ -96,11 +100,11 @@ pub(crate) fn restarted(
     if to <= ledger.commit() || either.any(|membership| is_quorum(membership, is_held)) {
         Ok(())
     } else {
-        Err(lacking(replica, at, membership, disks))
+        Err(no_quorum_failure(replica, at, membership, disks))
     }
 }
 
-fn lacking(
+fn no_quorum_failure(
     replica: &Replica,
     at: LogPosition,
     membership: &ConfState,
@@ -128,7 +132,7 @@ fn lacking(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::test_cluster::{TestCluster, broken, index, peer, voters};
+    use crate::test_cluster::{TestCluster, expect_violation, index, peer, voters};
     use types::raft::{CommitEvidence, EntryKind, Role};
     use types::view::FactBody;
 
@@ -148,9 +152,11 @@ mod tests {
         let mut cluster = TestCluster::settled();
         let last = cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
-        cluster.copy(1, 2);
-        cluster.copy(1, 3);
-        let violation = cluster.counted(1, last).expect_err("planted");
+        cluster.copy_log(1, 2);
+        cluster.copy_log(1, 3);
+        let violation = cluster
+            .report_quorum_commit(1, last)
+            .expect_err("expected a violation");
         assert_eq!(violation.invariant, Invariant::CommittedOnQuorum);
         assert!(
             violation.message.contains("durable on [P1] of 3"),
@@ -165,16 +171,16 @@ mod tests {
         cluster.persist(1);
         cluster.replicate(1, 2);
         cluster
-            .fact(2, FactBody::PeerRemoved { peer: peer(2) })
-            .expect("it may");
+            .report_fact(2, FactBody::PeerRemoved { peer: peer(2) })
+            .expect("the removal should pass");
         cluster
             .clone()
             .counted(1, last)
-            .expect("two of three held it");
+            .expect("two of three peers had the entry");
         let later = cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
         assert_eq!(
-            broken(cluster.counted(1, later)),
+            expect_violation(cluster.report_quorum_commit(1, later)),
             Invariant::CommittedOnQuorum
         );
     }
@@ -182,39 +188,41 @@ mod tests {
     #[test]
     fn joint_commit_requires_both_majorities() {
         let mut cluster = TestCluster::settled();
-        cluster.start(4).expect("a new peer");
-        cluster.start(5).expect("a new peer");
+        cluster.start(4).expect("a new peer should start");
+        cluster.start(5).expect("a new peer should start");
         let joint = ConfState {
             outgoing: cluster.conf.voters.clone(),
             ..voters(&[1, 4, 5])
         };
-        cluster.change(1, &[2, 3], &joint);
+        cluster.change_membership(1, &[2, 3], &joint);
         let last = cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
         cluster.follow_leader(4, 1, 1);
         cluster.replicate(1, 2);
         cluster.replicate(1, 3);
         let outcome = cluster.clone().counted(1, last);
-        assert_eq!(broken(outcome), Invariant::CommittedOnQuorum);
+        assert_eq!(expect_violation(outcome), Invariant::CommittedOnQuorum);
         cluster.replicate(1, 4);
-        cluster.counted(1, last).expect("two of each half hold it");
+        cluster
+            .report_quorum_commit(1, last)
+            .expect("both majorities have the entry");
     }
 
     #[test]
     fn learner_does_not_count_toward_quorum() {
         let mut cluster = TestCluster::settled();
-        cluster.start(4).expect("a new peer");
+        cluster.start(4).expect("a new peer should start");
         let with_learner = ConfState {
             learners: vec![peer(4)],
             ..cluster.conf.clone()
         };
-        cluster.change(1, &[2, 3], &with_learner);
+        cluster.change_membership(1, &[2, 3], &with_learner);
         let last = cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
         cluster.follow_leader(4, 1, 1);
         cluster.replicate(1, 4);
         assert_eq!(
-            broken(cluster.counted(1, last)),
+            expect_violation(cluster.report_quorum_commit(1, last)),
             Invariant::CommittedOnQuorum
         );
     }
@@ -225,8 +233,13 @@ mod tests {
         cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
         cluster.replicate(1, 2);
-        cluster.role(1, Role::Follower, 1).expect("it gave way");
-        assert_eq!(broken(cluster.counted(1, 4)), Invariant::CommittedOnQuorum);
+        cluster
+            .report_role(1, Role::Follower, 1)
+            .expect("a leader may step down");
+        assert_eq!(
+            expect_violation(cluster.report_quorum_commit(1, 4)),
+            Invariant::CommittedOnQuorum
+        );
     }
 
     #[test]
@@ -236,11 +249,11 @@ mod tests {
         cluster.persist(1);
         cluster.replicate(1, 2);
         assert_eq!(
-            broken(cluster.clone().followed(2, last)),
+            expect_violation(cluster.clone().report_follower_commit(2, last)),
             Invariant::CommittedOnQuorum
         );
         cluster.commit(1);
-        cluster.follow(2, last);
+        cluster.advance_commit(2, last);
     }
 
     #[test]
@@ -255,12 +268,12 @@ mod tests {
             cluster.persist(1);
             cluster
                 .observe(1, crate::Observation::Down)
-                .expect("it died");
-            let started: FactBody = cluster.started(1);
-            assert_eq!(cluster.fact(1, started).is_ok(), is_held);
+                .expect("a crash should pass");
+            let started: FactBody = cluster.started_fact(1);
+            assert_eq!(cluster.report_fact(1, started).is_ok(), is_held);
         }
         cluster
-            .committed(1, last, CommitEvidence::Restart)
-            .expect("a quorum holds it");
+            .report_commit(1, last, CommitEvidence::Restart)
+            .expect("a quorum has the entry");
     }
 }

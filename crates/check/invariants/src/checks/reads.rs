@@ -19,31 +19,31 @@ use crate::replica::Replica;
 use crate::violation::{CheckResult, FailedCheck, Invariant};
 
 /// Maximum number of tracked reads. Responses to evicted reads are not checked.
-const TRACKED_READS_MAX: usize = 1 << 16;
+const MAX_TRACKED_READS: usize = 1 << 16;
 
 /// Tracks the group's commit index at the time each read was requested.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Reads {
-    asked: SortedMap<(PeerId, ReadId), LogIndex>,
+    requested: SortedMap<(PeerId, ReadId), LogIndex>,
     in_order: VecDeque<(PeerId, ReadId)>,
-    has_forgotten: bool,
+    has_evicted: bool,
     /// The term and expiry time of each lease that has served a read.
     leases: SortedMap<StoreId, (Term, VirtualTime)>,
 }
 
 impl Reads {
     /// Records a read. `commit` is the highest committed index of the group.
-    pub(crate) fn ask(&mut self, from: PeerId, id: ReadId, commit: LogIndex) {
-        if self.asked.contains_key(&(from, id)) {
+    pub(crate) fn on_request(&mut self, from: PeerId, id: ReadId, commit: LogIndex) {
+        if self.requested.contains_key(&(from, id)) {
             return;
         }
-        self.asked.insert((from, id), commit);
+        self.requested.insert((from, id), commit);
         self.in_order.push_back((from, id));
-        if self.in_order.len() > TRACKED_READS_MAX
+        if self.in_order.len() > MAX_TRACKED_READS
             && let Some(oldest) = self.in_order.pop_front()
         {
-            self.asked.remove(&oldest);
-            self.has_forgotten = true;
+            self.requested.remove(&oldest);
+            self.has_evicted = true;
         }
     }
 
@@ -59,7 +59,12 @@ impl Reads {
 
     /// Checks that the leases of earlier leaders have expired when a new leader is elected. Clock
     /// drift is ignored because leases are already shortened to allow for it.
-    pub(crate) fn elected(&self, leader: &Replica, term: Term, now: VirtualTime) -> CheckResult {
+    pub(crate) fn check_election(
+        &self,
+        leader: &Replica,
+        term: Term,
+        now: VirtualTime,
+    ) -> CheckResult {
         let holds = |(old, until): (Term, VirtualTime)| old < term && now < until;
         let other = self
             .leases
@@ -78,17 +83,17 @@ impl Reads {
     }
 
     /// Checks the read index returned by a leader.
-    pub(crate) fn confirm(
+    pub(crate) fn check_read_index(
         &self,
         leader: &Replica,
         (from, id): (PeerId, ReadId),
         index: LogIndex,
     ) -> CheckResult {
-        if !leader.leads() {
+        if !leader.is_leader() {
             let message = format!("{}, a {:?}, answered a read", leader.peer, leader.role);
             return Err(leader.failure(Invariant::ReadSafety, index, message));
         }
-        match self.asked.get(&(from, id)) {
+        match self.requested.get(&(from, id)) {
             Some(commit) if index < *commit => {
                 let message = format!(
                     "read {} from {from} was confirmed at {index}, but {commit} was committed \
@@ -97,7 +102,7 @@ impl Reads {
                 );
                 Err(leader.failure(Invariant::ReadSafety, index, message))
             }
-            None if !self.has_forgotten => {
+            None if !self.has_evicted => {
                 let message = format!(
                     "read {} from {from} was confirmed but never requested",
                     id.0
@@ -111,14 +116,16 @@ impl Reads {
 
 /// Checks the evidence that the leader still held leadership. `newest` is the highest term that has
 /// a leader.
-pub(crate) fn evidence(
+pub(crate) fn check_evidence(
     leader: &Replica,
     index: LogIndex,
     evidence: &ReadEvidence,
     newest: Option<(Term, StoreId)>,
 ) -> CheckResult {
     let message = match evidence {
-        ReadEvidence::Round { needed, answered } => round(leader, *needed, answered),
+        ReadEvidence::Round { needed, answered } => {
+            check_heartbeat_quorum(leader, *needed, answered)
+        }
         ReadEvidence::Lease { now_us, until_us } if now_us >= until_us => Some(format!(
             "a lease until {until_us} us was used at {now_us} us"
         )),
@@ -127,14 +134,18 @@ pub(crate) fn evidence(
             .map(|(term, store)| format!("a lease was used while {store} leads {term}")),
     };
     match message {
-        Some(message) => Err(broken(leader, index, &message)),
+        Some(message) => Err(read_failure(leader, index, &message)),
         None => Ok(()),
     }
 }
 
 /// A quorum, including the leader, must have acknowledged heartbeat round `needed` or later.
-fn round(leader: &Replica, needed: u64, answered: &[(PeerId, u64)]) -> Option<String> {
-    let has = |peer: PeerId| {
+fn check_heartbeat_quorum(
+    leader: &Replica,
+    needed: u64,
+    answered: &[(PeerId, u64)],
+) -> Option<String> {
+    let has_acked = |peer: PeerId| {
         peer == leader.peer
             || answered
                 .iter()
@@ -143,11 +154,11 @@ fn round(leader: &Replica, needed: u64, answered: &[(PeerId, u64)]) -> Option<St
     let is_confirmed = leader
         .applied_config
         .membership()
-        .is_some_and(|membership| is_quorum(membership, has));
+        .is_some_and(|membership| is_quorum(membership, has_acked));
     (!is_confirmed).then(|| format!("no quorum acknowledged round {needed}: {answered:?}"))
 }
 
-fn broken(leader: &Replica, index: LogIndex, message: &str) -> FailedCheck {
+fn read_failure(leader: &Replica, index: LogIndex, message: &str) -> FailedCheck {
     let message = format!("{} of {}: {message}", leader.peer, leader.term);
     leader.failure(Invariant::ReadSafety, index, message)
 }
@@ -155,24 +166,32 @@ fn broken(leader: &Replica, index: LogIndex, message: &str) -> FailedCheck {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::test_cluster::{Outcome, TestCluster, broken, index, peer};
+    use crate::test_cluster::{Outcome, TestCluster, expect_violation, index, peer};
     use types::raft::{EntryKind, RaftFact, Role};
 
-    fn ask(cluster: &mut TestCluster, at: u64, from: u64, id: u64) {
-        let asked = RaftFact::ReadAsked {
+    fn request_read(cluster: &mut TestCluster, at: u64, from: u64, id: u64) {
+        let requested = RaftFact::ReadAsked {
             from: peer(from),
             id: ReadId(id),
             commit: LogIndex::ZERO,
         };
-        cluster.raft(at, asked).expect("asking is free");
+        cluster
+            .raft(at, requested)
+            .expect("a read request should pass");
     }
 
-    fn answer(cluster: &mut TestCluster, at: u64, from: u64, id: u64, with: u64) -> Outcome {
+    fn confirm_by_heartbeat(
+        cluster: &mut TestCluster,
+        at: u64,
+        from: u64,
+        id: u64,
+        read_index: u64,
+    ) -> Outcome {
         let round = ReadEvidence::Round {
             needed: 3,
             answered: vec![(peer(2), 3), (peer(3), 2)],
         };
-        confirm(cluster, at, from, id, with, round)
+        confirm(cluster, at, from, id, read_index, round)
     }
 
     fn confirm(
@@ -180,13 +199,13 @@ mod tests {
         at: u64,
         from: u64,
         id: u64,
-        with: u64,
+        read_index: u64,
         evidence: ReadEvidence,
     ) -> Outcome {
         let confirmed = RaftFact::ReadConfirmed {
             from: peer(from),
             id: ReadId(id),
-            index: index(with),
+            index: index(read_index),
             evidence,
         };
         cluster.raft(at, confirmed)
@@ -202,13 +221,14 @@ mod tests {
     #[test]
     fn retried_read_is_checked_against_first_request() {
         let mut cluster = TestCluster::settled();
-        ask(&mut cluster, 3, 3, 7);
+        request_read(&mut cluster, 3, 3, 7);
         cluster.write(1, &[2, 3], EntryKind::Normal);
-        ask(&mut cluster, 1, 3, 7);
-        answer(&mut cluster, 1, 3, 7, 3).expect("3 was all when it was first asked");
-        answer(&mut cluster, 1, 3, 7, 4).expect("answered again");
-        ask(&mut cluster, 1, 1, 1);
-        confirm(&mut cluster, 1, 1, 1, 4, lease(999)).expect("the lease holds");
+        request_read(&mut cluster, 1, 3, 7);
+        confirm_by_heartbeat(&mut cluster, 1, 3, 7, 3)
+            .expect("commit index was 3 at the first request");
+        confirm_by_heartbeat(&mut cluster, 1, 3, 7, 4).expect("a repeated response should pass");
+        request_read(&mut cluster, 1, 1, 1);
+        confirm(&mut cluster, 1, 1, 1, 4, lease(999)).expect("the lease is valid");
         let counts = cluster.checker.counts();
         assert_eq!((counts.reads_by_round, counts.reads_by_lease), (2, 1));
     }
@@ -218,8 +238,9 @@ mod tests {
         let mut cluster = TestCluster::settled();
         cluster.elect(2, 2, &[3]);
         cluster.write(2, &[3], EntryKind::NoOp);
-        ask(&mut cluster, 1, 1, 1);
-        let violation = answer(&mut cluster, 1, 1, 1, 3).expect_err("2 has committed 4");
+        request_read(&mut cluster, 1, 1, 1);
+        let violation = confirm_by_heartbeat(&mut cluster, 1, 1, 1, 3)
+            .expect_err("peer 2 has committed index 4");
         assert_eq!(violation.invariant, Invariant::ReadSafety);
         assert!(violation.message.contains("4 was committed"), "{violation}");
     }
@@ -227,54 +248,60 @@ mod tests {
     #[test]
     fn detects_read_without_heartbeat_quorum() {
         let mut cluster = TestCluster::settled();
-        ask(&mut cluster, 1, 1, 1);
+        request_read(&mut cluster, 1, 1, 1);
         let round = ReadEvidence::Round {
             needed: 4,
             answered: vec![(peer(1), 3), (peer(2), 3), (peer(3), 3), (peer(9), 4)],
         };
         let outcome = confirm(&mut cluster, 1, 1, 1, 3, round);
-        assert_eq!(broken(outcome), Invariant::ReadSafety);
+        assert_eq!(expect_violation(outcome), Invariant::ReadSafety);
     }
 
     #[test]
     fn detects_expired_or_superseded_lease() {
         let mut cluster = TestCluster::settled();
-        ask(&mut cluster, 1, 1, 1);
+        request_read(&mut cluster, 1, 1, 1);
         let outcome = confirm(&mut cluster.clone(), 1, 1, 1, 3, lease(1_000));
-        assert_eq!(broken(outcome), Invariant::ReadSafety);
+        assert_eq!(expect_violation(outcome), Invariant::ReadSafety);
         cluster.elect(2, 2, &[3]);
         let outcome = confirm(&mut cluster, 1, 1, 1, 3, lease(10));
-        assert_eq!(broken(outcome), Invariant::ReadSafety);
+        assert_eq!(expect_violation(outcome), Invariant::ReadSafety);
     }
 
     #[test]
     fn detects_election_during_unreleased_lease() {
         let mut cluster = TestCluster::settled();
-        ask(&mut cluster, 1, 1, 1);
-        confirm(&mut cluster, 1, 1, 1, 3, lease(0)).expect("the lease holds");
+        request_read(&mut cluster, 1, 1, 1);
+        confirm(&mut cluster, 1, 1, 1, 3, lease(0)).expect("the lease is valid");
         cluster.campaign(2, 2);
         cluster.grant(3, 2, 2);
         let mut handed_over = cluster.clone();
-        let outcome = cluster.role(2, Role::Leader, 2);
-        assert_eq!(broken(outcome), Invariant::ReadSafety);
+        let outcome = cluster.report_role(2, Role::Leader, 2);
+        assert_eq!(expect_violation(outcome), Invariant::ReadSafety);
         let to = peer(2);
         handed_over
             .raft(1, RaftFact::TransferStarted { to })
-            .expect("a leader may");
+            .expect("a transfer should pass");
         handed_over
-            .role(2, Role::Leader, 2)
-            .expect("the lease is given up");
+            .report_role(2, Role::Leader, 2)
+            .expect("the transfer released the lease");
     }
 
     #[test]
     fn detects_unrequested_read_and_non_leader_read() {
         let mut cluster = TestCluster::settled();
-        let outcome = answer(&mut cluster, 1, 1, 9, 3);
-        assert_eq!(broken(outcome), Invariant::ReadSafety, "nobody asked");
-        ask(&mut cluster, 1, 1, 1);
-        cluster.role(1, Role::Follower, 1).expect("it gave way");
+        let outcome = confirm_by_heartbeat(&mut cluster, 1, 1, 9, 3);
         assert_eq!(
-            broken(answer(&mut cluster, 1, 1, 1, 3)),
+            expect_violation(outcome),
+            Invariant::ReadSafety,
+            "the read was never requested"
+        );
+        request_read(&mut cluster, 1, 1, 1);
+        cluster
+            .report_role(1, Role::Follower, 1)
+            .expect("a leader may step down");
+        assert_eq!(
+            expect_violation(confirm_by_heartbeat(&mut cluster, 1, 1, 1, 3)),
             Invariant::ReadSafety
         );
     }
@@ -282,10 +309,10 @@ mod tests {
     #[test]
     fn oldest_reads_are_evicted() {
         let mut reads = Reads::default();
-        for id in 0..=TRACKED_READS_MAX as u64 {
-            reads.ask(peer(1), ReadId(id), index(1));
+        for id in 0..=MAX_TRACKED_READS as u64 {
+            reads.on_request(peer(1), ReadId(id), index(1));
         }
-        assert_eq!(reads.asked.len(), TRACKED_READS_MAX);
-        assert!(reads.has_forgotten && !reads.asked.contains_key(&(peer(1), ReadId(0))));
+        assert_eq!(reads.requested.len(), MAX_TRACKED_READS);
+        assert!(reads.has_evicted && !reads.requested.contains_key(&(peer(1), ReadId(0))));
     }
 }

@@ -15,7 +15,7 @@ pub(crate) struct AppliedHashes {
 
 impl AppliedHashes {
     /// Compares a peer's data hash with the first one reported for the same index.
-    pub(crate) fn applied(
+    pub(crate) fn check_apply(
         &mut self,
         replica: &Replica,
         to: LogIndex,
@@ -48,7 +48,7 @@ impl AppliedHashes {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::test_cluster::{TestCluster, broken};
+    use crate::test_cluster::{TestCluster, expect_violation};
 
     #[test]
     fn restarted_peer_reapplies_same_data() {
@@ -65,23 +65,29 @@ mod tests {
         cluster.persist(2);
         cluster.restart(2);
         let hash = cluster.hash(2, 3) + 2;
-        let violation = cluster.applied(2, 3, hash).expect_err("planted");
+        let violation = cluster
+            .report_apply(2, 3, hash)
+            .expect_err("expected a violation");
         assert_eq!(violation.invariant, Invariant::StateMachineSafety);
         assert_eq!((violation.store.get(), violation.index.get()), (2, 3));
     }
 
     #[test]
     fn same_data_at_different_index_is_allowed() {
-        let mut cluster = TestCluster::of(1);
+        let mut cluster = TestCluster::new(1);
         cluster.elect(1, 1, &[]);
         cluster.append(1, types::raft::EntryKind::NoOp);
         cluster.append(1, types::raft::EntryKind::Normal);
         cluster.persist(1);
         cluster.commit(1);
-        cluster.applied(1, 1, 7).expect("a no-op changes nothing");
-        cluster.applied(1, 2, 7).expect("nor need the next entry");
+        cluster
+            .report_apply(1, 1, 7)
+            .expect("a no-op changes nothing");
+        cluster
+            .report_apply(1, 2, 7)
+            .expect("an entry may leave the data unchanged");
         assert_eq!(
-            broken(cluster.applied(1, 2, 8)),
+            expect_violation(cluster.report_apply(1, 2, 8)),
             Invariant::StateMachineSafety
         );
     }

@@ -5,25 +5,30 @@
 use types::id::{RegionId, StoreId};
 use types::sorted::SortedMap;
 
-use super::broken;
+use super::region_failure;
 use crate::violation::{CheckResult, Invariant};
 
 /// The data hashes that stores have reported.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Conserved {
+pub(super) struct SplitHashes {
     /// The previous and the current hash of each region.
     hashes: SortedMap<(StoreId, RegionId), (Option<u64>, u64)>,
     /// Maps each split child that has not yet reported a hash to its parent.
     created: SortedMap<(StoreId, RegionId), RegionId>,
 }
 
-impl Conserved {
-    pub(super) fn split_created(&mut self, store: StoreId, child: RegionId, parent: RegionId) {
+impl SplitHashes {
+    pub(super) fn on_split(&mut self, store: StoreId, child: RegionId, parent: RegionId) {
         self.created.insert((store, child), parent);
     }
 
     /// Records a hash. The first hash of a split child is checked against its parent's hashes.
-    pub(super) fn applied(&mut self, store: StoreId, region: RegionId, hash: u64) -> CheckResult {
+    pub(super) fn check_apply(
+        &mut self,
+        store: StoreId,
+        region: RegionId,
+        hash: u64,
+    ) -> CheckResult {
         let before = self.hashes.get(&(store, region)).map(|(_, last)| *last);
         self.hashes.insert((store, region), (before, hash));
         let Some(parent) = self.created.remove(&(store, region)) else {
@@ -39,29 +44,29 @@ impl Conserved {
             "the data of {parent} hashed to {whole:x}; after the split, it has {left:x} and \
              {region} has {hash:x}"
         );
-        Err(broken(Invariant::PairsConserved, message))
+        Err(region_failure(Invariant::DataPreserved, message))
     }
 
-    pub(super) fn down(&mut self, store: StoreId) {
-        self.hashes.retain(|(of, _), _| *of != store);
-        self.created.retain(|(of, _), _| *of != store);
+    pub(super) fn on_down(&mut self, store: StoreId) {
+        self.hashes.retain(|(owner, _), _| *owner != store);
+        self.created.retain(|(owner, _), _| *owner != store);
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::test_regions::{S1, found};
+    use super::super::test_regions::{S1, violated_invariant};
     use super::*;
 
     /// Splits a region with the hash `whole` into two parts with these hashes.
     fn split(whole: u64, left: u64, right: u64) -> Option<Invariant> {
         let (parent, child) = (RegionId::new(1), RegionId::new(2));
-        let mut conserved = Conserved::default();
+        let mut conserved = SplitHashes::default();
         for hash in [77, whole, left] {
-            assert_eq!(conserved.applied(S1, parent, hash), Ok(()));
+            assert_eq!(conserved.check_apply(S1, parent, hash), Ok(()));
         }
-        conserved.split_created(S1, child, parent);
-        found(conserved.applied(S1, child, right))
+        conserved.on_split(S1, child, parent);
+        violated_invariant(conserved.check_apply(S1, child, right))
     }
 
     #[test]
@@ -70,7 +75,7 @@ mod tests {
         assert_eq!(split(3, u64::MAX, 4), None);
         for (left, right) in [(60, 39), (60, 60), (0, 0)] {
             let found = split(100, left, right);
-            assert_eq!(found, Some(Invariant::PairsConserved), "{left} {right}");
+            assert_eq!(found, Some(Invariant::DataPreserved), "{left} {right}");
         }
     }
 }

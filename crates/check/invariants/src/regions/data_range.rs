@@ -8,7 +8,7 @@ use types::id::{RegionId, StoreId};
 use types::sorted::{SortedMap, SortedSet};
 use types::store::Region;
 
-use super::broken;
+use super::region_failure;
 use crate::observation::{DataChange, DataKey, DiskChange, PeerOnDisk};
 use crate::violation::{CheckResult, Invariant};
 
@@ -36,7 +36,7 @@ impl StoreData {
 
 impl DataRanges {
     /// Records a region loaded at startup, unless keys are already tracked for this disk.
-    pub(super) fn started(&mut self, store: StoreId, region: &Region) {
+    pub(super) fn on_start(&mut self, store: StoreId, region: &Region) {
         let disk = self.disks.entry(store).or_default();
         if !region.peers.is_empty() && disk.keys.is_empty() {
             disk.regions
@@ -46,10 +46,10 @@ impl DataRanges {
     }
 
     /// Records how a transaction changed a region. The changed keys are reported after all regions.
-    pub(super) fn disk(&mut self, store: StoreId, change: &DiskChange) {
+    pub(super) fn on_disk_write(&mut self, store: StoreId, change: &DiskChange) {
         let disk = self.disks.entry(store).or_default();
         match &change.peer {
-            Some(PeerOnDisk::Here { region, .. }) if !region.peers.is_empty() => {
+            Some(PeerOnDisk::Present { region, .. }) if !region.peers.is_empty() => {
                 disk.regions.insert(region.id, region.clone());
             }
             Some(_) => {
@@ -62,7 +62,7 @@ impl DataRanges {
 
     /// Checks that a write removes no keys of another region and writes only keys within the
     /// store's regions.
-    pub(super) fn written(&mut self, store: StoreId, change: &DataChange) -> CheckResult {
+    pub(super) fn check_write(&mut self, store: StoreId, change: &DataChange) -> CheckResult {
         let disk = self.disks.entry(store).or_default();
         let changed = std::mem::take(&mut disk.changed);
         let mut gone = SortedSet::new();
@@ -87,7 +87,7 @@ impl DataRanges {
         });
         if let Some((key, owner)) = affected {
             let message = format!("a range deletion removed {key:?}, which belongs to {owner}");
-            return Err(broken(Invariant::DataInRange, message));
+            return Err(region_failure(Invariant::DataInRange, message));
         }
         let is_stray = |key: &&DataKey| disk.owner(key).is_none();
         let stray = if changed.is_empty() {
@@ -98,7 +98,7 @@ impl DataRanges {
         match stray {
             Some(key) => {
                 let message = format!("the disk has {key:?}, which is not in any of its regions");
-                Err(broken(Invariant::DataInRange, message))
+                Err(region_failure(Invariant::DataInRange, message))
             }
             None => Ok(()),
         }
@@ -115,7 +115,7 @@ mod tests {
     use types::id::PeerId;
     use types::store::ColumnFamily;
 
-    use super::super::test_regions::{S1, found, region};
+    use super::super::test_regions::{S1, region, violated_invariant};
     use super::*;
 
     fn key(key: &'static str) -> DataKey {
@@ -129,10 +129,10 @@ mod tests {
         }
     }
 
-    fn holds(region: &Region) -> DiskChange {
+    fn peer_write(region: &Region) -> DiskChange {
         DiskChange {
             region: region.id,
-            peer: Some(PeerOnDisk::Here {
+            peer: Some(PeerOnDisk::Present {
                 peer: PeerId::new(1),
                 region: region.clone(),
             }),
@@ -141,12 +141,12 @@ mod tests {
     }
 
     /// Returns a disk with two regions split at "m", holding the keys "a" and "x".
-    fn disk() -> DataRanges {
+    fn on_disk_write() -> DataRanges {
         let mut ranges = DataRanges::default();
         for region in [region(1, "", "m", (1, 2)), region(2, "m", "", (1, 2))] {
-            ranges.disk(S1, &holds(&region));
+            ranges.on_disk_write(S1, &peer_write(&region));
         }
-        assert_eq!(ranges.written(S1, &put(&["a", "x"])), Ok(()));
+        assert_eq!(ranges.check_write(S1, &put(&["a", "x"])), Ok(()));
         ranges
     }
 
@@ -154,23 +154,23 @@ mod tests {
     fn detects_stray_key_on_write_and_peer_removal() {
         let gone = DiskChange {
             region: RegionId::new(2),
-            peer: Some(PeerOnDisk::Gone {
+            peer: Some(PeerOnDisk::Tombstone {
                 peer: PeerId::new(1),
                 conf_ver: 2,
             }),
             ..DiskChange::default()
         };
-        let mut left_over = disk();
-        left_over.disk(S1, &gone);
-        let planted = left_over.clone().written(S1, &DataChange::default());
-        assert_eq!(found(planted), Some(Invariant::DataInRange));
+        let mut left_over = two_region_disk();
+        left_over.on_disk_write(S1, &gone);
+        let invalid = left_over.clone().check_write(S1, &DataChange::default());
+        assert_eq!(violated_invariant(invalid), Some(Invariant::DataInRange));
         let removal = DataChange {
             removed: vec![(key("m"), key("zz"))],
             ..DataChange::default()
         };
-        assert_eq!(left_over.written(S1, &removal), Ok(()));
-        let planted = left_over.written(S1, &put(&["y"]));
-        assert_eq!(found(planted), Some(Invariant::DataInRange));
+        assert_eq!(left_over.check_write(S1, &removal), Ok(()));
+        let invalid = left_over.check_write(S1, &put(&["y"]));
+        assert_eq!(violated_invariant(invalid), Some(Invariant::DataInRange));
     }
 
     #[test]
@@ -179,9 +179,9 @@ mod tests {
             removed: vec![(key(""), key("zz"))],
             ..DataChange::default()
         };
-        let mut ranges = disk();
-        ranges.disk(S1, &holds(&region(1, "", "m", (2, 2))));
-        let planted = ranges.written(S1, &removal);
-        assert_eq!(found(planted), Some(Invariant::DataInRange));
+        let mut ranges = two_region_disk();
+        ranges.on_disk_write(S1, &peer_write(&region(1, "", "m", (2, 2))));
+        let invalid = ranges.check_write(S1, &removal);
+        assert_eq!(violated_invariant(invalid), Some(Invariant::DataInRange));
     }
 }

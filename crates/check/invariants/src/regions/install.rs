@@ -3,49 +3,49 @@
 use types::id::{RegionId, StoreId};
 use types::sorted::SortedSet;
 
-use super::broken;
+use super::region_failure;
 use crate::observation::{DiskChange, PeerOnDisk};
 use crate::violation::{CheckResult, Invariant};
 
 /// Tracks the peers whose disk reports include region metadata. Raw groups have none.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Installs {
-    shaped: SortedSet<(StoreId, RegionId)>,
+    with_metadata: SortedSet<(StoreId, RegionId)>,
 }
 
 impl Installs {
     /// Checks that a transaction installing a snapshot is complete.
-    pub(super) fn disk(&mut self, store: StoreId, change: &DiskChange) -> CheckResult {
+    pub(super) fn check_disk_write(&mut self, store: StoreId, change: &DiskChange) -> CheckResult {
         let key = (store, change.region);
-        let was_shaped = self.shaped.contains(&key);
+        let had_metadata = self.with_metadata.contains(&key);
         let is_snapshot = match &change.peer {
-            Some(PeerOnDisk::Gone { .. }) => {
-                self.shaped.remove(&key);
+            Some(PeerOnDisk::Tombstone { .. }) => {
+                self.with_metadata.remove(&key);
                 false
             }
-            Some(PeerOnDisk::Here { region, .. }) => {
-                self.shaped.insert(key);
+            Some(PeerOnDisk::Present { region, .. }) => {
+                self.with_metadata.insert(key);
                 change.replaces_log && !region.peers.is_empty()
             }
             None => change.replaces_log,
         };
-        match missing(change, was_shaped).filter(|_| is_snapshot) {
-            Some(what) => {
+        match missing_part(change, had_metadata).filter(|_| is_snapshot) {
+            Some(part) => {
                 let region = change.region;
-                let message = format!("a snapshot of {region} was written without {what}");
-                Err(broken(Invariant::InstallWhole, message))
+                let message = format!("a snapshot of {region} was written without {part}");
+                Err(region_failure(Invariant::AtomicSnapshot, message))
             }
             None => Ok(()),
         }
     }
 
     pub(super) fn discard_state(&mut self, store: StoreId) {
-        self.shaped.retain(|(of, _)| *of != store);
+        self.with_metadata.retain(|(owner, _)| *owner != store);
     }
 }
 
 /// Returns what a snapshot transaction lacks, or `None` if it is complete.
-fn missing(change: &DiskChange, is_shaped: bool) -> Option<&'static str> {
+fn missing_part(change: &DiskChange, has_metadata: bool) -> Option<&'static str> {
     let Some(truncated) = change.truncated else {
         return Some("its last index and term");
     };
@@ -56,7 +56,7 @@ fn missing(change: &DiskChange, is_shaped: bool) -> Option<&'static str> {
     if commit.is_none_or(|commit| commit < truncated.index) {
         return Some("a commit index that covers it");
     }
-    (is_shaped && change.peer.is_none()).then_some("its region's metadata")
+    (has_metadata && change.peer.is_none()).then_some("its region's metadata")
 }
 
 #[cfg(test)]
@@ -64,7 +64,7 @@ mod tests {
     use types::id::PeerId;
     use types::raft::{HardState, LogIndex, LogPosition, Term};
 
-    use super::super::test_regions::{S1, found, region};
+    use super::super::test_regions::{S1, region, violated_invariant};
     use super::*;
 
     /// A complete transaction for a snapshot.
@@ -84,7 +84,7 @@ mod tests {
             }),
             applied: Some(index),
             replaces_log: true,
-            peer: Some(PeerOnDisk::Here {
+            peer: Some(PeerOnDisk::Present {
                 peer: PeerId::new(11),
                 region,
             }),
@@ -95,19 +95,23 @@ mod tests {
     #[test]
     fn detects_partial_snapshot_install() {
         let mut installs = Installs::default();
-        assert_eq!(installs.disk(S1, &install()), Ok(()));
-        let plants: [fn(&mut DiskChange); 5] = [
+        assert_eq!(installs.check_disk_write(S1, &install()), Ok(()));
+        let mutations: [fn(&mut DiskChange); 5] = [
             |change| change.truncated = None,
             |change| change.applied = Some(LogIndex::new(19)),
             |change| change.hard_state = None,
             |change| change.hard_state = Some(HardState::default()),
             |change| change.peer = None,
         ];
-        for (nth, plant) in plants.into_iter().enumerate() {
+        for (nth, mutate) in mutations.into_iter().enumerate() {
             let mut change = install();
-            plant(&mut change);
-            let planted = installs.clone().disk(S1, &change);
-            assert_eq!(found(planted), Some(Invariant::InstallWhole), "{nth}");
+            mutate(&mut change);
+            let invalid = installs.clone().check_disk_write(S1, &change);
+            assert_eq!(
+                violated_invariant(invalid),
+                Some(Invariant::AtomicSnapshot),
+                "{nth}"
+            );
         }
     }
 
@@ -116,12 +120,12 @@ mod tests {
         let gone = DiskChange {
             region: RegionId::new(1),
             replaces_log: true,
-            peer: Some(PeerOnDisk::Gone {
+            peer: Some(PeerOnDisk::Tombstone {
                 peer: PeerId::new(11),
                 conf_ver: 2,
             }),
             ..DiskChange::default()
         };
-        assert_eq!(Installs::default().disk(S1, &gone), Ok(()));
+        assert_eq!(Installs::default().check_disk_write(S1, &gone), Ok(()));
     }
 }

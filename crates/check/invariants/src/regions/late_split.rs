@@ -5,7 +5,7 @@ use types::id::{RegionId, StoreId};
 use types::sorted::SortedMap;
 use types::store::Region;
 
-use super::broken;
+use super::region_failure;
 use crate::observation::{DiskChange, PeerOnDisk};
 use crate::violation::{CheckResult, Invariant};
 
@@ -16,13 +16,13 @@ pub(super) struct LateSplits {
 }
 
 impl LateSplits {
-    pub(super) fn disk(&mut self, store: StoreId, change: &DiskChange) {
+    pub(super) fn on_disk_write(&mut self, store: StoreId, change: &DiskChange) {
         let key = (store, change.region);
         match &change.peer {
-            Some(PeerOnDisk::Gone { conf_ver, .. }) => {
+            Some(PeerOnDisk::Tombstone { conf_ver, .. }) => {
                 self.destroyed.insert(key, *conf_ver);
             }
-            Some(PeerOnDisk::Here { .. }) => {
+            Some(PeerOnDisk::Present { .. }) => {
                 self.destroyed.remove(&key);
             }
             None => {}
@@ -30,20 +30,20 @@ impl LateSplits {
     }
 
     /// Checks a region that a split created or changed on `store`.
-    pub(super) fn split(&self, store: StoreId, region: &Region) -> CheckResult {
+    pub(super) fn check_split(&self, store: StoreId, region: &Region) -> CheckResult {
         match self.destroyed.get(&(store, region.id)) {
-            Some(gone) if *gone > region.epoch.conf_ver => {
+            Some(removed_at) if *removed_at > region.epoch.conf_ver => {
                 let (id, epoch) = (region.id, region.epoch);
                 let message =
-                    format!("a split created {id} at {epoch}, but it was removed at {gone}");
-                Err(broken(Invariant::SplitTooLate, message))
+                    format!("a split created {id} at {epoch}, but it was removed at {removed_at}");
+                Err(region_failure(Invariant::StaleSplit, message))
             }
             _ => Ok(()),
         }
     }
 
     pub(super) fn discard_state(&mut self, store: StoreId) {
-        self.destroyed.retain(|(of, _), _| *of != store);
+        self.destroyed.retain(|(owner, _), _| *owner != store);
     }
 }
 
@@ -51,7 +51,7 @@ impl LateSplits {
 mod tests {
     use types::id::PeerId;
 
-    use super::super::test_regions::{S1, found, region};
+    use super::super::test_regions::{S1, region, violated_invariant};
     use super::*;
 
     fn destroyed_at(conf_ver: u64) -> LateSplits {
@@ -59,19 +59,19 @@ mod tests {
         let mut splits = LateSplits::default();
         let change = DiskChange {
             region: RegionId::new(2),
-            peer: Some(PeerOnDisk::Gone { peer, conf_ver }),
+            peer: Some(PeerOnDisk::Tombstone { peer, conf_ver }),
             ..DiskChange::default()
         };
-        splits.disk(S1, &change);
+        splits.on_disk_write(S1, &change);
         splits
     }
 
     #[test]
     fn detects_split_recreating_removed_peer() {
         let child = region(2, "m", "", (3, 2));
-        let planted = destroyed_at(4).split(S1, &child);
-        assert_eq!(found(planted), Some(Invariant::SplitTooLate));
-        assert_eq!(destroyed_at(3).split(S1, &child), Ok(()));
-        assert_eq!(destroyed_at(4).split(StoreId::new(2), &child), Ok(()));
+        let invalid = destroyed_at(4).check_split(S1, &child);
+        assert_eq!(violated_invariant(invalid), Some(Invariant::StaleSplit));
+        assert_eq!(destroyed_at(3).check_split(S1, &child), Ok(()));
+        assert_eq!(destroyed_at(4).check_split(StoreId::new(2), &child), Ok(()));
     }
 }

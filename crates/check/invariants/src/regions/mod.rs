@@ -6,11 +6,11 @@
 
 mod conserved;
 mod data_range;
+mod history;
 mod install;
 mod late_split;
 mod routes;
 mod served;
-mod shapes;
 mod tiling;
 pub(crate) mod views;
 
@@ -26,24 +26,24 @@ use crate::violation::{CheckResult, FailedCheck, Invariant, failure};
 /// The state of all multi-region checks.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Regions {
-    shapes: shapes::RegionHistory,
+    history: history::RegionHistory,
     tiling: tiling::Tiling,
     late_splits: late_split::LateSplits,
-    served: served::Served,
+    served: served::RequestTracker,
     installs: install::Installs,
     data: data_range::DataRanges,
     routes: routes::Routes,
-    conserved: conserved::Conserved,
+    conserved: conserved::SplitHashes,
 }
 
 /// Builds a failure that has no associated term or index.
-fn broken(invariant: Invariant, message: String) -> FailedCheck {
+fn region_failure(invariant: Invariant, message: String) -> FailedCheck {
     failure(invariant, Term::ZERO, LogIndex::ZERO, message)
 }
 
-fn share_keys(one: &Region, other: &Region) -> bool {
+fn overlaps(a: &Region, b: &Region) -> bool {
     let reaches = |region: &Region, key: &[u8]| region.end.is_empty() || region.end.as_ref() > key;
-    reaches(one, &other.start) && reaches(other, &one.start)
+    reaches(a, &b.start) && reaches(b, &a.start)
 }
 
 impl Regions {
@@ -61,69 +61,69 @@ impl Regions {
     ) -> CheckResult {
         self.tiling.finish_output((store, event))?;
         match observation {
-            Observation::Fact(fact) => self.fact(event, store, fact),
-            Observation::Disk(change) => self.disk(store, change),
-            Observation::Data(change) => self.data(store, change),
-            Observation::Asked(request) => {
+            Observation::Fact(fact) => self.on_fact(event, store, fact),
+            Observation::Disk(change) => self.on_disk_write(store, change),
+            Observation::Data(change) => self.on_data_change(store, change),
+            Observation::Request(request) => {
                 self.served.on_request(store, request);
                 Ok(())
             }
-            Observation::Answered(reply) => self.served.on_reply(event, store, reply),
-            Observation::Routed(reply) => self.routes.check_route(reply),
+            Observation::Reply(reply) => self.served.on_reply(event, store, reply),
+            Observation::RouteReply(reply) => self.routes.check_route(reply),
             Observation::Down => {
-                self.down(store);
+                self.on_down(store);
                 Ok(())
             }
             Observation::Sent(_) | Observation::Progress(_) => Ok(()),
         }
     }
 
-    fn fact(&mut self, event: EventId, store: StoreId, fact: &Fact) -> CheckResult {
+    fn on_fact(&mut self, event: EventId, store: StoreId, fact: &Fact) -> CheckResult {
         // Fast path: most facts come from Raft and affect neither a region's range nor its data.
         if matches!(fact.body, FactBody::Raft(_)) {
             return Ok(());
         }
-        let was_held = self.shapes.holds(store, fact.region);
-        self.shapes.fact(store, fact)?;
-        self.served.fact(event, store, fact);
+        let was_held = self.history.holds(store, fact.region);
+        self.history.on_fact(store, fact)?;
+        self.served.on_fact(event, store, fact);
         match &fact.body {
             FactBody::Started { region, .. } => {
-                self.data.started(store, region);
-                self.tiling.shape((store, event), region);
+                self.data.on_start(store, region);
+                self.tiling.record_region((store, event), region);
             }
             FactBody::RegionChanged { region, by, .. } => {
-                self.tiling.shape((store, event), region);
+                self.tiling.record_region((store, event), region);
                 if *by == RegionChange::Split {
-                    self.late_splits.split(store, region)?;
-                    let parent = self.shapes.parent_of(store, region);
+                    self.late_splits.check_split(store, region)?;
+                    let parent = self.history.parent_of(store, region);
                     if let Some(parent) = parent.filter(|_| !was_held) {
-                        self.conserved.split_created(store, region.id, parent);
+                        self.conserved.on_split(store, region.id, parent);
                     }
                 }
             }
             FactBody::Applied { data_hash, .. } => {
-                self.conserved.applied(store, fact.region, *data_hash)?;
+                self.conserved.check_apply(store, fact.region, *data_hash)?;
             }
             _ => {}
         }
         Ok(())
     }
 
-    fn disk(&mut self, store: StoreId, change: &DiskChange) -> CheckResult {
-        self.late_splits.disk(store, change);
-        self.data.disk(store, change);
-        self.installs.disk(store, change)
+    fn on_disk_write(&mut self, store: StoreId, change: &DiskChange) -> CheckResult {
+        self.late_splits.on_disk_write(store, change);
+        self.data.on_disk_write(store, change);
+        self.installs.check_disk_write(store, change)
     }
 
-    fn data(&mut self, store: StoreId, change: &DataChange) -> CheckResult {
-        self.data.written(store, change)
+    fn on_data_change(&mut self, store: StoreId, change: &DataChange) -> CheckResult {
+        self.data.check_write(store, change)
     }
 
     /// Drops the volatile state of a stopped store, which reports its regions again on restart.
-    fn down(&mut self, store: StoreId) {
-        self.shapes.down(store);
-        self.served.down(store);
-        self.conserved.down(store);
+    fn on_down(&mut self, store: StoreId) {
+        self.history.on_down(store);
+        self.served.on_down(store);
+        self.conserved.on_down(store);
         if store == StoreId::SCHEDULER {
             self.routes.discard_state();
         }
@@ -131,7 +131,7 @@ impl Regions {
 
     /// Discards the recorded state of a store whose disk has unreported changes.
     pub(crate) fn discard_store(&mut self, store: StoreId) {
-        self.down(store);
+        self.on_down(store);
         self.late_splits.discard_state(store);
         self.data.discard_state(store);
         self.installs.discard_state(store);
@@ -211,7 +211,7 @@ mod test_regions {
     }
 
     /// Returns the violated invariant, if any.
-    pub(super) fn found(check_result: CheckResult) -> Option<Invariant> {
+    pub(super) fn violated_invariant(check_result: CheckResult) -> Option<Invariant> {
         check_result.err().map(|failure| failure.invariant)
     }
 }

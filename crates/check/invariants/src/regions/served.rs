@@ -12,14 +12,14 @@ use types::sorted::SortedMap;
 use types::store::{Region, RegionEpoch, Reply, Request, RequestId};
 use types::view::{Fact, FactBody};
 
-use super::broken;
+use super::region_failure;
 use crate::violation::{CheckResult, Invariant};
 
 /// Pending requests and the regions of each store.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Served {
-    asked: SortedMap<(StoreId, RequestId), TrackedRequest>,
-    shapes: SortedMap<(StoreId, RegionId), RecentShapes>,
+pub(super) struct RequestTracker {
+    tracked: SortedMap<(StoreId, RequestId), TrackedRequest>,
+    versions: SortedMap<(StoreId, RegionId), RecentVersions>,
     /// The highest sequence number seen in each session.
     sessions: SortedMap<ClientId, u64>,
 }
@@ -33,12 +33,12 @@ struct TrackedRequest {
 
 /// A region's current metadata on a store, preceded by its earlier versions from the same event.
 #[derive(Debug, Clone)]
-struct RecentShapes {
+struct RecentVersions {
     event: EventId,
     all: Vec<Region>,
 }
 
-impl Served {
+impl RequestTracker {
     /// Records a request that has reached a store.
     pub(super) fn on_request(&mut self, store: StoreId, request: &Request) {
         if let Some(seq) = request.session {
@@ -49,17 +49,17 @@ impl Served {
                 return;
             }
         }
-        let asked = TrackedRequest {
+        let tracked = TrackedRequest {
             region: request.region,
             epoch: request.epoch,
             keys: request.command.keys().map(|(_, key)| key.clone()).collect(),
         };
-        self.asked.insert((store, request.id), asked);
+        self.tracked.insert((store, request.id), tracked);
     }
 
     /// Records that a region has changed or was removed.
-    pub(super) fn fact(&mut self, event: EventId, store: StoreId, fact: &Fact) {
-        let shape = match &fact.body {
+    pub(super) fn on_fact(&mut self, event: EventId, store: StoreId, fact: &Fact) {
+        let metadata = match &fact.body {
             FactBody::Started { region, .. } | FactBody::RegionChanged { region, .. } => {
                 Some(region.clone()).filter(|region| !region.peers.is_empty())
             }
@@ -67,17 +67,17 @@ impl Served {
             _ => return,
         };
         let key = (store, fact.region);
-        let nothing = RecentShapes {
+        let empty = RecentVersions {
             event,
             all: Vec::new(),
         };
-        let known = self.shapes.entry(key).or_insert(nothing);
+        let known = self.versions.entry(key).or_insert(empty);
         if known.event != event {
             let last = known.all.len().saturating_sub(1);
             known.all.drain(..last);
             known.event = event;
         }
-        known.all.extend(shape.map(|shape| *shape));
+        known.all.extend(metadata.map(|metadata| *metadata));
     }
 
     /// Checks the reply to a request.
@@ -87,42 +87,42 @@ impl Served {
         store: StoreId,
         reply: &Reply,
     ) -> CheckResult {
-        let asked = self.asked.remove(&(store, reply.id));
-        let (Some(asked), Ok(_)) = (asked, &reply.result) else {
+        let tracked = self.tracked.remove(&(store, reply.id));
+        let (Some(tracked), Ok(_)) = (tracked, &reply.result) else {
             return Ok(());
         };
-        let Some(shapes) = self.shapes.get(&(store, asked.region)) else {
+        let Some(versions) = self.versions.get(&(store, tracked.region)) else {
             return Ok(());
         };
-        let from = if shapes.event == event {
+        let from = if versions.event == event {
             0
         } else {
-            shapes.all.len().saturating_sub(1)
+            versions.all.len().saturating_sub(1)
         };
-        let possible = &shapes.all[from..];
-        let has_version = |shape: &&Region| shape.epoch.version == asked.epoch.version;
+        let possible = &versions.all[from..];
+        let has_version = |metadata: &&Region| metadata.epoch.version == tracked.epoch.version;
         let matching: Vec<&Region> = possible.iter().filter(has_version).collect();
         let TrackedRequest {
             region,
             epoch,
             keys,
-        } = asked;
+        } = tracked;
         if matching.is_empty() {
             let message = format!("a request for {region} at {epoch} was served by {possible:?}");
-            return Err(broken(Invariant::EpochChecked, message));
+            return Err(region_failure(Invariant::EpochChecked, message));
         }
-        let holds_all = |shape: &&Region| keys.iter().all(|key| shape.contains(key));
+        let holds_all = |metadata: &&Region| keys.iter().all(|key| metadata.contains(key));
         if matching.iter().any(holds_all) {
             return Ok(());
         }
         let message = format!("{keys:?} was served by {matching:?}");
-        Err(broken(Invariant::ServedInRange, message))
+        Err(region_failure(Invariant::ServedInRange, message))
     }
 
     /// Drops the pending requests and the regions of a stopped store.
-    pub(super) fn down(&mut self, store: StoreId) {
-        self.asked.retain(|(of, _), _| *of != store);
-        self.shapes.retain(|(of, _), _| *of != store);
+    pub(super) fn on_down(&mut self, store: StoreId) {
+        self.tracked.retain(|(owner, _), _| *owner != store);
+        self.versions.retain(|(owner, _), _| *owner != store);
     }
 }
 
@@ -131,7 +131,7 @@ mod tests {
     use types::store::{Command, CommandResult};
     use types::view::RegionChange;
 
-    use super::super::test_regions::{S1, changed, event, found, region, started};
+    use super::super::test_regions::{S1, changed, event, region, started, violated_invariant};
     use super::*;
 
     fn request(key: &'static str, version: u64, session: Option<u64>) -> Request {
@@ -150,7 +150,7 @@ mod tests {
         }
     }
 
-    fn done(request: &Request) -> Reply {
+    fn ok_reply(request: &Request) -> Reply {
         let value = None;
         Reply {
             id: request.id,
@@ -159,42 +159,42 @@ mod tests {
     }
 
     /// A store whose region was split at "m" in event 5.
-    fn served() -> Served {
-        let mut served = Served::default();
-        served.fact(event(1), S1, &started(&region(1, "", "", (1, 1))));
+    fn split_store() -> RequestTracker {
+        let mut served = RequestTracker::default();
+        served.on_fact(event(1), S1, &started(&region(1, "", "", (1, 1))));
         let left = region(1, "", "m", (1, 2));
-        served.fact(event(5), S1, &changed(&left, RegionChange::Split));
+        served.on_fact(event(5), S1, &changed(&left, RegionChange::Split));
         served
     }
 
-    fn answer(served: &mut Served, at: u64, request: &Request) -> Option<Invariant> {
+    fn serve(served: &mut RequestTracker, at: u64, request: &Request) -> Option<Invariant> {
         served.on_request(S1, request);
-        found(served.on_reply(event(at), S1, &done(request)))
+        violated_invariant(served.on_reply(event(at), S1, &ok_reply(request)))
     }
 
     #[test]
     fn detects_key_out_of_range_and_version_mismatch() {
         let inside = request("a", 2, None);
-        assert_eq!(answer(&mut served(), 6, &inside), None);
+        assert_eq!(serve(&mut split_store(), 6, &inside), None);
         let outside = request("x", 2, None);
-        let found = answer(&mut served(), 6, &outside);
+        let found = serve(&mut split_store(), 6, &outside);
         assert_eq!(found, Some(Invariant::ServedInRange));
         for version in [1, 3] {
-            let found = answer(&mut served(), 6, &request("a", version, None));
+            let found = serve(&mut split_store(), 6, &request("a", version, None));
             assert_eq!(found, Some(Invariant::EpochChecked), "{version}");
         }
     }
 
     #[test]
     fn reply_in_split_event_may_use_old_range() {
-        assert_eq!(answer(&mut served(), 5, &request("x", 1, None)), None);
+        assert_eq!(serve(&mut split_store(), 5, &request("x", 1, None)), None);
     }
 
     #[test]
     fn retried_session_operation_is_not_checked() {
-        let mut served = served();
+        let mut served = split_store();
         let first = request("a", 2, Some(7));
-        assert_eq!(answer(&mut served, 6, &first), None);
-        assert_eq!(answer(&mut served, 7, &request("x", 1, Some(7))), None);
+        assert_eq!(serve(&mut served, 6, &first), None);
+        assert_eq!(serve(&mut served, 7, &request("x", 1, Some(7))), None);
     }
 }

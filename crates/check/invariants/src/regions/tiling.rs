@@ -38,7 +38,7 @@ impl Tiling {
     }
 
     /// Records a region that a store has reported.
-    pub(super) fn shape(&mut self, output: OutputId, region: &Region) {
+    pub(super) fn record_region(&mut self, output: OutputId, region: &Region) {
         let known = self.newest.get(&region.id);
         let is_newer = known.is_none_or(|known| known.epoch.version < region.epoch.version);
         if self.sees_whole_run && is_newer && !region.peers.is_empty() {
@@ -50,18 +50,18 @@ impl Tiling {
 
 #[cfg(test)]
 mod tests {
-    use super::super::test_regions::{S1, event, found, region};
+    use super::super::test_regions::{S1, event, region, violated_invariant};
     use super::*;
     use crate::violation::Invariant;
 
-    fn told(regions: &[Region]) -> Option<Invariant> {
+    fn check_coverage(regions: &[Region]) -> Option<Invariant> {
         let mut tiling = Tiling::default();
         tiling.begin();
         for region in regions {
-            found(tiling.finish_output((S1, event(1))));
-            tiling.shape((S1, event(1)), region);
+            violated_invariant(tiling.finish_output((S1, event(1))));
+            tiling.record_region((S1, event(1)), region);
         }
-        found(tiling.finish_output((S1, event(2))))
+        violated_invariant(tiling.finish_output((S1, event(2))))
     }
 
     #[test]
@@ -69,14 +69,14 @@ mod tests {
         let whole = region(1, "", "", (1, 1));
         let left = region(1, "", "m", (1, 2));
         let split = [whole, left, region(2, "m", "", (1, 2))];
-        assert_eq!(told(&split), None);
-        assert_eq!(told(&split[..2]), Some(Invariant::KeysTiled));
+        assert_eq!(check_coverage(&split), None);
+        assert_eq!(check_coverage(&split[..2]), Some(Invariant::KeyCoverage));
         let mut late = split.clone();
         late[2].start = bytes::Bytes::from_static(b"n");
-        assert_eq!(told(&late), Some(Invariant::KeysTiled));
+        assert_eq!(check_coverage(&late), Some(Invariant::KeyCoverage));
         let mut early = split;
         early[2].start = bytes::Bytes::from_static(b"l");
-        assert_eq!(told(&early), Some(Invariant::KeysTiled));
+        assert_eq!(check_coverage(&early), Some(Invariant::KeyCoverage));
     }
 
     #[test]
@@ -84,6 +84,6 @@ mod tests {
         let left = region(1, "", "m", (1, 2));
         let right = region(2, "m", "", (1, 2));
         let older = region(1, "", "", (9, 1));
-        assert_eq!(told(&[left, right, older]), None);
+        assert_eq!(check_coverage(&[left, right, older]), None);
     }
 }

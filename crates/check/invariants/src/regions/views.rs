@@ -5,7 +5,7 @@ use types::id::{PeerId, RegionId, StoreId};
 use types::sort;
 use types::store::Region;
 
-use super::broken;
+use super::region_failure;
 use crate::violation::{FailedCheck, Invariant};
 
 /// A peer as reported by its store.
@@ -28,13 +28,13 @@ pub(crate) fn find_gap<'a>(regions: impl Iterator<Item = &'a Region>) -> Option<
             let to = reached.map_or("the end".to_owned(), |key| format!("{key:?}"));
             let message =
                 format!("the regions cover the keys up to {to}, and the next one is {region:?}");
-            return Some(broken(Invariant::KeysTiled, message));
+            return Some(region_failure(Invariant::KeyCoverage, message));
         }
         reached = Some(region.end.clone()).filter(|end| !end.is_empty());
     }
     let end = reached?;
     let message = format!("the regions cover the keys up to {end:?}, and none comes after it");
-    Some(broken(Invariant::KeysTiled, message))
+    Some(region_failure(Invariant::KeyCoverage, message))
 }
 
 /// M12: finds a peer that is still on a store although the newest version of its region does not
@@ -42,20 +42,23 @@ pub(crate) fn find_gap<'a>(regions: impl Iterator<Item = &'a Region>) -> Option<
 pub(crate) fn find_removed_peer(peers: &[ReportedPeer]) -> Option<(&ReportedPeer, FailedCheck)> {
     let epoch_of = |region: &Region| (region.epoch.version, region.epoch.conf_ver);
     let newest = |id: RegionId| {
-        let of_region = peers.iter().filter(|seen| seen.region == id);
-        let shapes = of_region.map(|seen| &seen.shape);
+        let region_peers = peers.iter().filter(|reported| reported.region == id);
+        let shapes = region_peers.map(|reported| &reported.shape);
         shapes.max_by_key(|shape| epoch_of(shape))
     };
-    let leaver = peers.iter().find(|seen| {
-        let newest = newest(seen.region);
-        let own = newest.and_then(|newest| newest.peer_on(seen.store));
-        own.is_none_or(|own| own.id != seen.peer)
+    let removed_peer = peers.iter().find(|reported| {
+        let newest = newest(reported.region);
+        let own = newest.and_then(|newest| newest.peer_on(reported.store));
+        own.is_none_or(|own| own.id != reported.peer)
     })?;
     let message = format!(
         "{} left {} but is still on {}",
-        leaver.peer, leaver.region, leaver.store
+        removed_peer.peer, removed_peer.region, removed_peer.store
     );
-    Some((leaver, broken(Invariant::LeaversGone, message)))
+    Some((
+        removed_peer,
+        region_failure(Invariant::PeerCleanup, message),
+    ))
 }
 
 #[cfg(test)]
@@ -63,7 +66,7 @@ mod tests {
     use super::super::test_regions::region;
     use super::*;
 
-    fn seen(store: u64, peer: u64, shape: &Region) -> ReportedPeer {
+    fn reported_peer(store: u64, peer: u64, shape: &Region) -> ReportedPeer {
         ReportedPeer {
             store: StoreId::new(store),
             peer: PeerId::new(peer),
@@ -77,14 +80,15 @@ mod tests {
         let old = region(1, "", "", (1, 1));
         let mut new = region(1, "", "", (2, 1));
         new.peers.remove(2);
-        let together = [seen(1, 11, &new), seen(2, 12, &new)];
+        let together = [reported_peer(1, 11, &new), reported_peer(2, 12, &new)];
         assert_eq!(find_removed_peer(&together), None);
-        for leaver in [seen(3, 13, &old), seen(2, 9, &new)] {
-            let peers = [&together[..1], std::slice::from_ref(&leaver)].concat();
-            let (found, failure) = find_removed_peer(&peers).expect("it left");
+        for removed_peer in [reported_peer(3, 13, &old), reported_peer(2, 9, &new)] {
+            let peers = [&together[..1], std::slice::from_ref(&removed_peer)].concat();
+            let (found, failure) =
+                find_removed_peer(&peers).expect("the removed peer should be found");
             assert_eq!(
                 (found, failure.invariant),
-                (&leaver, Invariant::LeaversGone)
+                (&removed_peer, Invariant::PeerCleanup)
             );
         }
     }
@@ -94,15 +98,15 @@ mod tests {
         let mut old = region(1, "", "", (1, 1));
         let mut new = region(1, "", "", (2, 1));
         new.peers.retain(|peer| peer.store == StoreId::new(1));
-        let stays = seen(1, 11, &new);
+        let stays = reported_peer(1, 11, &new);
         old.peers.remove(0);
-        let mut nothing = old.clone();
-        nothing.peers.clear();
-        for shape in [old, nothing] {
-            let leaver = seen(3, 13, &shape);
-            let peers = [stays.clone(), leaver.clone()];
-            let (found, _) = find_removed_peer(&peers).expect("it left");
-            assert_eq!(found, &leaver);
+        let mut uninitialized = old.clone();
+        uninitialized.peers.clear();
+        for shape in [old, uninitialized] {
+            let removed_peer = reported_peer(3, 13, &shape);
+            let peers = [stays.clone(), removed_peer.clone()];
+            let (found, _) = find_removed_peer(&peers).expect("the removed peer should be found");
+            assert_eq!(found, &removed_peer);
         }
     }
 }

@@ -4,33 +4,34 @@
 //! `put 2` overwrote it. The second configuration can be derived from the first, so it is dropped
 //! and recreated only if a get returns 1.
 
-use super::{Action, Configuration, Key, Open, PARKED_MAX, State, bit, is_read_modify_write};
+use super::{Action, Configuration, Key, MAX_PARKED, PendingOp, State, bit, is_read_modify_write};
 
 impl Key {
     /// Parks each abandoned put that no configuration depends on.
     pub(super) fn park(&mut self) {
-        let mut open = self.open.iter().flatten();
-        if open.any(|open| is_read_modify_write(&open.ask)) {
+        let mut pending = self.pending.iter().flatten();
+        if pending.any(|pending| is_read_modify_write(&pending.request)) {
             return;
         }
-        for place in 0..self.open.len() {
-            let is_lost_put = |open: &Open| open.is_given_up && is_put(&open.ask);
-            if self.open[place].as_ref().is_some_and(is_lost_put)
-                && self.parked.len() < PARKED_MAX
-                && !self.needs(place)
+        for slot in 0..self.pending.len() {
+            let is_abandoned_put =
+                |pending: &PendingOp| pending.is_abandoned && is_put(&pending.request);
+            if self.pending[slot].as_ref().is_some_and(is_abandoned_put)
+                && self.parked.len() < MAX_PARKED
+                && !self.depends_on(slot)
             {
                 self.configurations
-                    .retain(|configuration, _| configuration.done & bit(place) == 0);
-                self.parked.extend(self.open[place].take());
+                    .retain(|configuration, _| configuration.done & bit(slot) == 0);
+                self.parked.extend(self.pending[slot].take());
             }
         }
     }
 
-    /// Whether some configuration is possible only if the operation at `place` took effect.
-    fn needs(&self, place: usize) -> bool {
+    /// Whether some configuration is possible only if the operation at `slot` took effect.
+    fn depends_on(&self, slot: usize) -> bool {
         let mut all = self.configurations.keys();
         all.any(|configuration| {
-            let done = configuration.done & !bit(place);
+            let done = configuration.done & !bit(slot);
             let without = || Configuration {
                 done,
                 ..configuration.clone()
@@ -39,13 +40,13 @@ impl Key {
         })
     }
 
-    /// Unparks the puts selected by `is_wanted`. Returns `None` if `open` is full.
-    pub(super) fn unpark(&mut self, is_wanted: impl Fn(&Open) -> bool) -> Option<()> {
+    /// Unparks the puts selected by `is_wanted`. Returns `None` if `pending` is full.
+    pub(super) fn unpark(&mut self, is_wanted: impl Fn(&PendingOp) -> bool) -> Option<()> {
         while let Some(at) = self.parked.iter().position(&is_wanted) {
-            let place = self.open.iter().position(Option::is_none)?;
+            let slot = self.pending.iter().position(Option::is_none)?;
             let put = self.parked.remove(at);
-            self.add_overwritten(place, &put);
-            self.open[place] = Some(put);
+            self.add_overwritten(slot, &put);
+            self.pending[slot] = Some(put);
         }
         Some(())
     }
@@ -53,30 +54,30 @@ impl Key {
     /// Adds the configurations in which the put took effect and was then overwritten. Only the
     /// latest overwrite matters: a pending read that overlaps an older one also overlaps the
     /// latest.
-    fn add_overwritten(&mut self, place: usize, put: &Open) {
-        let Action::Put { value } = &put.ask else {
+    fn add_overwritten(&mut self, slot: usize, put: &PendingOp) {
+        let Action::Put { value } = &put.request else {
             return;
         };
         for (mut configuration, mut order) in self.configurations.clone() {
             let Some(overwrite) = configuration.overwrite else {
                 continue;
             };
-            let was_open = |open: &Open| open.nth < overwrite.invoked;
-            if !was_open(put) {
+            let was_invoked = |pending: &PendingOp| pending.seq < overwrite.invoked;
+            if !was_invoked(put) {
                 continue;
             }
             for (read, seen) in &mut configuration.seen {
-                if self.open[*read].as_ref().is_some_and(was_open) {
+                if self.pending[*read].as_ref().is_some_and(was_invoked) {
                     seen.insert(State::Is(Some(value.clone())));
                 }
             }
-            configuration.done |= bit(place);
-            order.insert_before(overwrite.name, put.name);
+            configuration.done |= bit(slot);
+            order.insert_before(overwrite.id, put.id);
             self.configurations.insert(configuration, order);
         }
     }
 }
 
-const fn is_put(ask: &Action) -> bool {
-    matches!(ask, Action::Put { .. })
+const fn is_put(request: &Action) -> bool {
+    matches!(request, Action::Put { .. })
 }

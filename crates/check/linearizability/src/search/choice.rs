@@ -8,31 +8,31 @@ impl Search<'_> {
     /// Returns the move to try after `last`. Moves are tried in this order: placing calls whose
     /// effects are read (in invocation order), ending the segment, hiding calls whose effects are
     /// never read, and placing optional calls.
-    pub(super) fn next(&self, last: Option<Move>) -> Option<Move> {
+    pub(super) fn next_move(&self, last: Option<Move>) -> Option<Move> {
         let seen = match last {
-            None => self.placeable(self.left.first()),
+            None => self.find_placeable(self.remaining.first()),
             Some(Move::Place(last)) => {
-                let next = self.placeable(self.left.after(last));
-                if !self.call(last).counts() {
+                let next = self.find_placeable(self.remaining.after(last));
+                if !self.call(last).is_required() {
                     return next;
                 }
                 next
             }
             Some(Move::EndSegment | Move::Hide(_)) => None,
         };
-        let can_end = matches!(self.view, View::Clear(segment) if !segment.awaited);
+        let can_end = matches!(self.view, View::Visible(segment) if !segment.awaited);
         let unseen = || match last {
             None | Some(Move::Place(_)) if can_end => Some(Move::EndSegment),
-            Some(Move::Hide(last)) => self.hideable(self.left.return_after(last)),
-            _ => self.hideable(self.left.first_return()),
+            Some(Move::Hide(last)) => self.find_hideable(self.remaining.return_after(last)),
+            _ => self.find_hideable(self.remaining.first_return()),
         };
         seen.or_else(unseen)
-            .or_else(|| self.placeable(self.left.first_optional()))
+            .or_else(|| self.find_placeable(self.remaining.first_optional()))
     }
 
     /// Finds the first call, starting at `at` in its queue, that can be placed so that its effect
     /// is read.
-    fn placeable(&self, mut at: Option<usize>) -> Option<Move> {
+    fn find_placeable(&self, mut at: Option<usize>) -> Option<Move> {
         let barrier = self.barrier();
         while let Some(call) = at
             && self.call(call).from <= barrier
@@ -44,7 +44,7 @@ impl Search<'_> {
             {
                 return Some(Move::Place(call));
             }
-            at = self.left.after(call);
+            at = self.remaining.after(call);
         }
         None
     }
@@ -52,8 +52,8 @@ impl Search<'_> {
     /// Finds the first call that can be hidden, starting at `at` in return order. Only calls that
     /// block others are considered: the first return, and simultaneous returns that precede another
     /// call by their client.
-    fn hideable(&self, mut at: Option<usize>) -> Option<Move> {
-        let first = self.left.first_return();
+    fn find_hideable(&self, mut at: Option<usize>) -> Option<Move> {
+        let first = self.remaining.first_return();
         let barrier = self.barrier();
         while let Some(call) = at
             && self.call(call).until == barrier
@@ -63,23 +63,23 @@ impl Search<'_> {
             if blocks_others && self.is_next_of_client(call) && self.may_hide(call) {
                 return Some(Move::Hide(call));
             }
-            at = self.left.return_after(call);
+            at = self.remaining.return_after(call);
         }
         None
     }
 
     /// Whether a pending call can be placed here and another call could read its effect.
-    fn is_useful(&self, number: usize) -> bool {
-        let call = self.call(number);
+    fn is_useful(&self, index: usize) -> bool {
+        let call = self.call(index);
         let values = &self.problem.values;
         match (self.view, call.effect) {
-            (View::Hidden, Effect::Set(_)) => call.is_blind() && !self.is_unread(number),
-            (View::Clear(ValueSegment { held, .. }), Effect::Append(piece)) => {
-                self.may_be_read(values.append(held, piece), NEVER)
+            (View::Hidden, Effect::Set(_)) => call.is_blind() && !self.is_unread(index),
+            (View::Visible(ValueSegment { state, .. }), Effect::Append(piece)) => {
+                self.may_be_read(values.append(state, piece), NEVER)
             }
-            (View::Clear(_), Effect::Set(name)) => {
-                let is_seen = || call.counts() || self.may_be_read(values.held(name), NEVER);
-                !call.is_blind() && self.fits(call) && is_seen()
+            (View::Visible(_), Effect::Set(id)) => {
+                let is_seen = || call.is_required() || self.may_be_read(values.state_of(id), NEVER);
+                !call.is_blind() && self.matches_response(call) && is_seen()
             }
             _ => false,
         }
@@ -87,18 +87,21 @@ impl Search<'_> {
 
     /// Whether another pending call has the same effect and returns earlier. The two are
     /// interchangeable, so the search tries only the earlier one.
-    fn has_earlier_equivalent(&self, number: usize) -> bool {
-        let call = self.call(number);
+    fn has_earlier_equivalent(&self, index: usize) -> bool {
+        let call = self.call(index);
         let barrier = self.barrier();
-        let is_optional = !call.counts() || self.is_covered(number);
-        let better = self.left.earlier_equivalents(number).find(|&other_call| {
-            self.step();
-            let other = self.call(other_call);
-            other.from <= barrier
-                && (other.until < call.until || !call.precedes)
-                && self.is_next_of_client(other_call)
-                && (is_optional || other.is_mandatory() && !self.is_covered(other_call))
-        });
+        let is_optional = !call.is_required() || self.is_covered(index);
+        let better = self
+            .remaining
+            .earlier_equivalents(index)
+            .find(|&other_call| {
+                self.step();
+                let other = self.call(other_call);
+                other.from <= barrier
+                    && (other.until < call.until || !call.precedes)
+                    && self.is_next_of_client(other_call)
+                    && (is_optional || other.is_mandatory() && !self.is_covered(other_call))
+            });
         if let Some(other_call) = better
             && self.call(other_call).returned > call.returned
         {

@@ -8,13 +8,13 @@ use crate::value::KeyState;
 
 const KIND_CALL: u64 = 1;
 const KIND_ABSENT: u64 = 2;
-const KIND_START: u64 = 3;
+const KIND_PREFIX: u64 = 3;
 const KIND_OTHER: u64 = 4;
 /// Added to the hash if a later call must still read the last effect.
-const AWAITED: u128 = 0x9e37_79b9_7f4a_7c15_f39c_c060_5ced_c835;
+const AWAITED_SALT: u128 = 0x9e37_79b9_7f4a_7c15_f39c_c060_5ced_c835;
 
 /// A pseudo-random number for a call. The sum of such numbers is the hash of a set of calls.
-pub(super) fn number(call: usize) -> u128 {
+pub(super) fn call_hash(call: usize) -> u128 {
     hash([KIND_CALL, call as u64, 0])
 }
 
@@ -23,12 +23,12 @@ impl Search<'_> {
     /// subset of the placed optional calls also counts, since it allowed every continuation of this
     /// one.
     pub(super) fn visit(&mut self) -> bool {
-        let configuration = self.configuration();
-        if self.knows(configuration, None) {
+        let configuration = self.configuration_hash();
+        if self.was_visited(configuration, None) {
             return false;
         }
         if !self.seen.is_full() {
-            self.seen.insert(configuration, self.optional.keep());
+            self.seen.insert(configuration, self.optional.save());
         }
         true
     }
@@ -36,36 +36,36 @@ impl Search<'_> {
     /// Whether the current configuration was visited with a subset of `set`, the placed optional
     /// calls.
     pub(super) fn is_subsumed(&self, set: Set) -> bool {
-        self.knows(self.configuration(), Some(set))
+        self.was_visited(self.configuration_hash(), Some(set))
     }
 
     /// Whether `configuration` was visited with a set of optional calls, other than `except`, that
     /// are all currently placed.
-    fn knows(&self, configuration: u128, except: Option<Set>) -> bool {
+    fn was_visited(&self, configuration: u128, except: Option<Set>) -> bool {
         let is_in_use = |call: usize| {
             self.step();
             self.placed[call].is_some()
         };
         self.seen.sets(configuration).any(|set| {
             self.step();
-            Some(set) != except && self.optional.has(set, is_in_use)
+            Some(set) != except && self.optional.is_subset(set, is_in_use)
         })
     }
 
     /// Hashes the placed non-optional calls and the view.
-    fn configuration(&self) -> u128 {
-        let View::Clear(segment) = self.view else {
+    fn configuration_hash(&self) -> u128 {
+        let View::Visible(segment) = self.view else {
             return self.sum;
         };
-        let held = match segment.held {
+        let state = match segment.state {
             KeyState::Absent => [KIND_ABSENT, 0, 0],
-            KeyState::Start { first, length, .. } => [KIND_START, first as u64, length as u64],
+            KeyState::Prefix { first, length, .. } => [KIND_PREFIX, first as u64, length as u64],
             KeyState::Other => [KIND_OTHER, 0, 0],
         };
-        let awaited = if segment.awaited { AWAITED } else { 0 };
+        let awaited = if segment.awaited { AWAITED_SALT } else { 0 };
         self.sum
-            .wrapping_add(hash(held))
+            .wrapping_add(hash(state))
             .wrapping_add(awaited)
-            .wrapping_add(segment.covered.wrapping_mul(AWAITED))
+            .wrapping_add(segment.covered.wrapping_mul(AWAITED_SALT))
     }
 }

@@ -17,101 +17,101 @@ pub(super) enum Visibility {
 impl Search<'_> {
     /// Whether a move made some read unsatisfiable. Checks the reads of the value that the move
     /// replaced or hid, and the earliest-returning read.
-    pub(super) fn loses_needed_value(&self, play: Move, before: View) -> bool {
+    pub(super) fn loses_needed_value(&self, mv: Move, before: View) -> bool {
         let values = &self.problem.values;
-        let held = match before {
-            View::Clear(segment) => values.name_of(segment.held),
+        let state = match before {
+            View::Visible(segment) => values.id_of(segment.state),
             View::Hidden => None,
         };
-        let hidden = match play {
+        let hidden = match mv {
             Move::Hide(call) => match self.call(call).effect {
-                Effect::Set(name) => Some(name),
+                Effect::Set(id) => Some(id),
                 _ => None,
             },
             _ => None,
         };
         let first = self
-            .left
+            .remaining
             .first_reader()
-            .map(|call| match self.call(call).needs {
-                Precondition::Is(name) => name,
-                _ => unreachable!("a reader needs a value"),
+            .map(|call| match self.call(call).precondition {
+                Precondition::Is(id) => id,
+                _ => unreachable!("a reader must require a value"),
             });
-        [held, hidden, first]
+        [state, hidden, first]
             .into_iter()
             .flatten()
-            .any(|name| self.is_unreachable(name))
+            .any(|id| self.is_unreachable(id))
     }
 
-    /// Whether a remaining call must read `name` but the key cannot take that value before the call
+    /// Whether a remaining call must read `id` but the key cannot take that value before the call
     /// returns.
-    fn is_unreachable(&self, name: ValueId) -> bool {
-        let Some(reader) = self.left.first_reader_of(name) else {
+    fn is_unreachable(&self, id: ValueId) -> bool {
+        let Some(reader) = self.remaining.first_reader_of(id) else {
             return false;
         };
-        if let View::Clear(segment) = self.view
-            && self.problem.values.may_become(segment.held, name)
+        if let View::Visible(segment) = self.view
+            && self.problem.values.may_become(segment.state, id)
         {
             return false;
         }
-        let is_unreachable = !self.can_be_written(name, self.call(reader).until);
+        let is_unreachable = !self.can_be_written(id, self.call(reader).until);
         if is_unreachable {
             self.blame(reader);
         }
         is_unreachable
     }
 
-    /// Whether a remaining call invoked by `until` can write `name`, or a value that appends can
+    /// Whether a remaining call invoked by `until` can write `id`, or a value that appends can
     /// extend to it.
-    fn can_be_written(&self, name: ValueId, until: u64) -> bool {
-        let writes = |name: ValueId| {
+    fn can_be_written(&self, id: ValueId, until: u64) -> bool {
+        let writes = |id: ValueId| {
             self.step();
-            let writer = self.left.first_writer_of(name);
+            let writer = self.remaining.first_writer_of(id);
             writer.is_some_and(|writer| self.call(writer).from <= until)
         };
-        let mut origins = std::iter::successors(Some(name), |name| self.origins[name.number()]);
+        let mut origins = std::iter::successors(Some(id), |id| self.origins[id.index()]);
         origins.any(writes)
-            || self.problem.values.may_become(KeyState::Absent, name) && writes(ValueId::ABSENT)
+            || self.problem.values.may_become(KeyState::Absent, id) && writes(ValueId::ABSENT)
     }
 
     /// Determines whether any call can still read the key's current value. A call that returned
     /// before the reader was invoked may have to overwrite the value first.
     pub(super) fn visibility(&self) -> Visibility {
-        let View::Clear(ValueSegment { held, .. }) = self.view else {
+        let View::Visible(ValueSegment { state, .. }) = self.view else {
             return Visibility::Unread;
         };
         let values = &self.problem.values;
-        let name = values.name_of(held);
+        let id = values.id_of(state);
         // A call that must read the current value, because it cannot be rewritten in time.
-        let waits = name.and_then(|name| {
-            let reader = self.left.first_reader_of(name)?;
-            (!self.can_be_written(name, self.call(reader).until)).then_some(reader)
+        let waiting_reader = id.and_then(|id| {
+            let reader = self.remaining.first_reader_of(id)?;
+            (!self.can_be_written(id, self.call(reader).until)).then_some(reader)
         });
         let calls = &self.problem.calls;
-        let sees = |call: usize| match calls[call].needs {
+        let can_read = |call: usize| match calls[call].precondition {
             Precondition::Anything => false,
-            Precondition::Is(name) => values.may_become(held, name),
-            Precondition::IsNot(refused) => name != Some(refused) || values.has_appends(),
+            Precondition::Is(id) => values.may_become(state, id),
+            Precondition::IsNot(excluded) => id != Some(excluded) || values.has_appends(),
         };
-        if waits.is_none() && self.left.first_reader().is_some_and(sees) {
+        if waiting_reader.is_none() && self.remaining.first_reader().is_some_and(can_read) {
             return Visibility::Readable;
         }
-        let in_the_way = self.left.returns().find(|&call| {
+        let blocker = self.remaining.returns().find(|&call| {
             self.step();
             let appends = matches!(calls[call].effect, Effect::Append(_));
-            !appends && !self.is_covered(call) && !sees(call)
+            !appends && !self.is_covered(call) && !can_read(call)
         });
-        let end = in_the_way.map_or(NEVER, |call| calls[call].until);
-        let visibility = match waits {
+        let end = blocker.map_or(NEVER, |call| calls[call].until);
+        let visibility = match waiting_reader {
             Some(reader) if calls[reader].from > end => Visibility::TooLate,
             Some(_) => Visibility::Readable,
             None => {
-                let near = |&call: &usize| calls[call].from <= end;
-                let optional = self.left.optional().take_while(near);
-                let mut all = self.left.iter().take_while(near).chain(optional);
+                let is_in_time = |&call: &usize| calls[call].from <= end;
+                let optional = self.remaining.optional().take_while(is_in_time);
+                let mut all = self.remaining.iter().take_while(is_in_time).chain(optional);
                 if all.any(|call| {
                     self.step();
-                    sees(call)
+                    can_read(call)
                 }) {
                     Visibility::Readable
                 } else {
@@ -120,30 +120,30 @@ impl Search<'_> {
             }
         };
         if !matches!(visibility, Visibility::Readable) {
-            waits
+            waiting_reader
                 .into_iter()
-                .chain(in_the_way)
+                .chain(blocker)
                 .for_each(|call| self.blame(call));
         }
         visibility
     }
 
     /// Whether a call read a value that no call writes in time.
-    pub(super) fn is_impossible(&self) -> bool {
+    pub(super) fn has_unsatisfiable_read(&self) -> bool {
         let values = &self.problem.values;
         let mut names = values.all().take_while(|_| !self.is_budget_exhausted());
-        names.any(|name| {
+        names.any(|id| {
             self.step();
-            let Some(reader) = self.left.first_reader_of(name) else {
+            let Some(reader) = self.remaining.first_reader_of(id) else {
                 return false;
             };
             let is_written =
-                name == self.problem.first || self.left.first_writer_of(name).is_some();
-            if !is_written && values.is_written(name) {
+                id == self.problem.first || self.remaining.first_writer_of(id).is_some();
+            if !is_written && values.is_written(id) {
                 self.blame(reader);
                 return true;
             }
-            self.is_unreachable(name)
+            self.is_unreachable(id)
         })
     }
 }

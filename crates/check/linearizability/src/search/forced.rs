@@ -8,15 +8,15 @@ use crate::value::ValueId;
 
 impl Search<'_> {
     /// Makes all forced moves. Returns `false` at a dead end or an already visited configuration.
-    pub(super) fn settle(&mut self) -> bool {
+    pub(super) fn make_forced_moves(&mut self) -> bool {
         loop {
-            if !self.pass() {
+            if !self.place_reads_and_hide_unread() {
                 return false;
             }
-            if self.left.looks == 0 || self.is_budget_exhausted() {
+            if self.remaining.required_reads == 0 || self.is_budget_exhausted() {
                 return true;
             }
-            if let View::Clear(segment) = self.view {
+            if let View::Visible(segment) = self.view {
                 match self.visibility() {
                     Visibility::Readable => return self.visit(),
                     Visibility::Unread if !segment.awaited => {}
@@ -25,7 +25,8 @@ impl Search<'_> {
             } else if !self.visit() {
                 return false;
             } else if let Some(write) = self.write_with_readers() {
-                if !(self.make_move(Move::Place(write), true) && self.pass()) {
+                if !(self.make_move(Move::Place(write), true) && self.place_reads_and_hide_unread())
+                {
                     return false;
                 }
             } else {
@@ -39,9 +40,9 @@ impl Search<'_> {
 
     /// Places all read-only calls and all calls whose effects cannot be read. Returns `false` at a
     /// dead end.
-    fn pass(&mut self) -> bool {
+    fn place_reads_and_hide_unread(&mut self) -> bool {
         loop {
-            if !self.read() {
+            if !self.place_reads() {
                 return false;
             }
             let Some(idle) = self.unread_return() else {
@@ -54,56 +55,56 @@ impl Search<'_> {
     }
 
     /// Places all reads that match the current value. Returns `false` at a dead end.
-    fn read(&mut self) -> bool {
-        let View::Clear(_) = self.view else {
+    fn place_reads(&mut self) -> bool {
+        let View::Visible(_) = self.view else {
             return true;
         };
-        let mut at = self.left.first();
-        while let Some(number) = at
-            && self.call(number).from <= self.barrier()
+        let mut at = self.remaining.first();
+        while let Some(index) = at
+            && self.call(index).from <= self.barrier()
         {
             self.step();
-            let call = self.call(number);
+            let call = self.call(index);
             if call.is_read()
-                && call.counts()
-                && self.is_next_of_client(number)
-                && self.fits(call)
-                && !self.make_move(Move::Place(number), true)
+                && call.is_required()
+                && self.is_next_of_client(index)
+                && self.matches_response(call)
+                && !self.make_move(Move::Place(index), true)
             {
                 return false;
             }
-            at = self.left.after(number);
+            at = self.remaining.after(index);
         }
         true
     }
 
     /// Returns the earliest-returning call if its effect cannot be read and it can be hidden.
     fn unread_return(&self) -> Option<usize> {
-        let first = self.left.first_return()?;
+        let first = self.remaining.first_return()?;
         (self.is_next_of_client(first) && self.may_hide(first) && self.is_unread(first))
             .then_some(first)
     }
 
     /// Whether no remaining call can read what this call writes.
-    pub(super) fn is_unread(&self, number: usize) -> bool {
-        let Effect::Set(name) = self.call(number).effect else {
+    pub(super) fn is_unread(&self, index: usize) -> bool {
+        let Effect::Set(id) = self.call(index).effect else {
             return false;
         };
         let values = &self.problem.values;
-        let is_unread = !self.may_be_read(values.held(name), self.unreadable_from(number));
+        let is_unread = !self.may_be_read(values.state_of(id), self.unreadable_from(index));
         if is_unread {
-            self.blame_end(number);
+            self.blame_end(index);
         }
         is_unread
     }
 
     /// Returns the time after which newly invoked calls cannot read this call's write.
-    fn unreadable_from(&self, number: usize) -> u64 {
-        self.ends[number].map_or(NEVER, |end| self.call(end).until)
+    fn unreadable_from(&self, index: usize) -> u64 {
+        self.overwriters[index].map_or(NEVER, |end| self.call(end).until)
     }
 
-    fn blame_end(&self, number: usize) {
-        if let Some(end) = self.ends[number] {
+    fn blame_end(&self, index: usize) {
+        if let Some(end) = self.overwriters[index] {
             self.blame(end);
         }
     }
@@ -112,62 +113,64 @@ impl Search<'_> {
     /// loses no solution, because they then block no other call.
     fn write_with_readers(&self) -> Option<usize> {
         let barrier = self.barrier();
-        let open = self.left.iter();
+        let open = self.remaining.iter();
         let mut open = open.take_while(|&call| self.call(call).from <= barrier);
         let is_in_budget = |_: &usize| !self.is_budget_exhausted();
-        open.by_ref().take_while(is_in_budget).find(|&number| {
+        open.by_ref().take_while(is_in_budget).find(|&index| {
             self.step();
-            let call = self.call(number);
+            let call = self.call(index);
             match call.effect {
-                Effect::Set(name) if call.is_blind() => {
-                    self.is_next_of_client(number) && self.has_all_readers(number, name)
+                Effect::Set(id) if call.is_blind() => {
+                    self.is_next_of_client(index) && self.has_all_readers(index, id)
                 }
                 _ => false,
             }
         })
     }
 
-    /// Whether every call that can read `name` from this write can be placed directly after it.
-    fn has_all_readers(&self, write: usize, name: ValueId) -> bool {
+    /// Whether every call that can read `id` from this write can be placed directly after it.
+    fn has_all_readers(&self, write: usize, id: ValueId) -> bool {
         let values = &self.problem.values;
-        if values.may_grow(values.held(name)) {
+        if values.may_grow(values.state_of(id)) {
             return false;
         }
         let unreadable_from = self.unreadable_from(write);
-        let is_near = |&call: &usize| self.call(call).from <= unreadable_from;
-        let sees = |call: usize| match self.call(call).needs {
+        let is_in_time = |&call: &usize| self.call(call).from <= unreadable_from;
+        let can_read = |call: usize| match self.call(call).precondition {
             Precondition::Anything => false,
-            Precondition::Is(wanted) => wanted == name,
-            Precondition::IsNot(refused) => refused != name,
+            Precondition::Is(wanted) => wanted == id,
+            Precondition::IsNot(excluded) => excluded != id,
         };
-        let needing = self.left.needing(name).take_while(is_near);
-        let refusing = self.left.refusing().take_while(is_near);
-        let refusing = refusing.filter(|&call| values.has_appends() || sees(call));
-        let mut viewers = needing.chain(refusing).peekable();
-        if viewers.peek().is_none() {
+        let calls_needing = self.remaining.calls_needing(id).take_while(is_in_time);
+        let failed_cas = self.remaining.failed_cas().take_while(is_in_time);
+        let failed_cas = failed_cas.filter(|&call| values.has_appends() || can_read(call));
+        let mut readers = calls_needing.chain(failed_cas).peekable();
+        if readers.peek().is_none() {
             return false;
         }
-        let joins = |call: usize| {
-            let is_there =
-                |&other: &usize| self.placed[other].is_some() || other == write || sees(other);
-            sees(call) && self.call(call).is_read() && self.call(call).after.iter().all(is_there)
+        let can_follow = |call: usize| {
+            let is_placed =
+                |&other: &usize| self.placed[other].is_some() || other == write || can_read(other);
+            can_read(call)
+                && self.call(call).is_read()
+                && self.call(call).after.iter().all(is_placed)
         };
         let barrier = self.barrier();
-        let hides = |call: usize| {
+        let can_hide = |call: usize| {
             let other = self.call(call);
             other.is_blind()
                 && other.from <= barrier
                 && self.is_next_of_client(call)
                 && self.is_unread(call)
         };
-        let in_the_way = self.left.returns().find(|&call| {
+        let blocker = self.remaining.returns().find(|&call| {
             self.step();
-            call != write && !joins(call) && !hides(call)
+            call != write && !can_follow(call) && !can_hide(call)
         });
-        let open = in_the_way.map_or(NEVER, |call| self.call(call).until);
-        let has_all_readers = viewers.all(|call| {
+        let open = blocker.map_or(NEVER, |call| self.call(call).until);
+        let has_all_readers = readers.all(|call| {
             self.step();
-            joins(call) && self.call(call).from <= open
+            can_follow(call) && self.call(call).from <= open
         });
         if has_all_readers {
             self.blame_end(write);

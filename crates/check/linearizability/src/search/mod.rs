@@ -1,13 +1,13 @@
 //! The state and strategies of the search for a linearization.
 
+mod breadth_first;
 mod choice;
 mod configuration;
 mod dead_end;
-mod deep;
+mod depth_first;
 mod forced;
 mod moves;
 mod order;
-mod wide;
 
 use std::cell::Cell;
 
@@ -24,17 +24,17 @@ use crate::verdict::Budget;
 
 /// The result of a search. An order is a list of operation positions in the history.
 #[derive(Debug)]
-pub(crate) enum Found {
+pub(crate) enum SearchResult {
     /// An order that contains all required operations.
     Order(Vec<usize>),
     /// No valid order exists.
-    Nothing {
-        /// The first `broken` returns are already not linearizable.
-        broken: usize,
+    NoOrder {
+        /// The first `failing_cut` returns are already not linearizable.
+        failing_cut: usize,
         best: Partial,
     },
     /// The budget ran out before a result was found.
-    Budget { best: Partial },
+    OutOfBudget { best: Partial },
 }
 
 /// The longest prefix of the history that a search linearized.
@@ -64,66 +64,72 @@ impl Partial {
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Strategy {
     /// Depth-first. Fast when many orders exist, even with a hundred concurrent calls.
-    Deep,
+    DepthFirst,
     /// Breadth-first. Faster at proving that no order exists when many calls are optional.
-    Wide,
+    BreadthFirst,
 }
 
 /// The first strategy gets this many steps, plus `STEPS_PER_CALL` for each call. Then the
-/// strategies alternate, each time with [`STEPS_GROW`] times as many steps.
-const STEPS_FIRST: u64 = 1_000_000;
+/// strategies alternate, each time with [`STEP_GROWTH_FACTOR`] times as many steps.
+const INITIAL_STEPS: u64 = 1_000_000;
 const STEPS_PER_CALL: u64 = 100;
-const STEPS_GROW: u64 = 4;
+const STEP_GROWTH_FACTOR: u64 = 4;
 
-/// Searches for an order. `limits.steps` includes the steps of earlier searches in `spent`.
-pub(crate) fn search(problem: &Problem, limits: Budget, spent: &mut Usage) -> Found {
-    search_in(&[Strategy::Deep, Strategy::Wide], problem, limits, spent)
+/// Searches for an order. `limits.steps` includes the steps of earlier searches in `usage`.
+pub(crate) fn search(problem: &Problem, limits: Budget, usage: &mut Usage) -> SearchResult {
+    search_with(
+        &[Strategy::DepthFirst, Strategy::BreadthFirst],
+        problem,
+        limits,
+        usage,
+    )
 }
 
 /// Searches with each of the strategies in turn.
-pub(crate) fn search_in(
-    ways: &[Strategy],
+pub(crate) fn search_with(
+    strategies: &[Strategy],
     problem: &Problem,
     limits: Budget,
-    spent: &mut Usage,
-) -> Found {
+    usage: &mut Usage,
+) -> SearchResult {
     let mut best = Partial::default();
-    let mut share = STEPS_PER_CALL * problem.calls.len() as u64 + STEPS_FIRST;
-    for way in ways.iter().cycle() {
-        let steps = limits.steps.min(spent.steps.saturating_add(share));
-        let mut search = Search::new(problem, Budget { steps, ..limits }, spent.steps);
-        let found = match way {
-            Strategy::Deep => search.deep(),
-            Strategy::Wide => search.wide(),
+    let mut share = STEPS_PER_CALL * problem.calls.len() as u64 + INITIAL_STEPS;
+    for strategy in strategies.iter().cycle() {
+        let steps = limits.steps.min(usage.steps.saturating_add(share));
+        let mut search = Search::new(problem, Budget { steps, ..limits }, usage.steps);
+        let found = match strategy {
+            Strategy::DepthFirst => search.search_depth_first(),
+            Strategy::BreadthFirst => search.search_breadth_first(),
         };
-        spent.steps = search.steps.get();
-        spent.remembered = spent.remembered.max(search.seen.len());
+        usage.steps = search.steps.get();
+        usage.cache_size = usage.cache_size.max(search.seen.len());
         if found == Some(true) {
-            return Found::Order(search.whole_order());
+            return SearchResult::Order(search.complete_order());
         }
         best = best.or(search.partial());
         if found == Some(false) {
-            let broken = search.blamed.get() + 1;
-            return Found::Nothing { broken, best };
+            let failing_cut = search.blamed.get() + 1;
+            return SearchResult::NoOrder { failing_cut, best };
         }
-        if spent.steps > limits.steps {
+        if usage.steps > limits.steps {
             break;
         }
-        share = share.saturating_mul(STEPS_GROW);
+        share = share.saturating_mul(STEP_GROWTH_FACTOR);
     }
-    Found::Budget { best }
+    SearchResult::OutOfBudget { best }
 }
 
 /// The cost of one move, in steps. One step examines one call.
-const MOVE_STEPS: u64 = 4;
+const STEPS_PER_MOVE: u64 = 4;
 
 struct Search<'a> {
     problem: &'a Problem<'a>,
     /// See [`Values::origins`](crate::value::Values::origins).
     origins: Vec<Option<ValueId>>,
-    /// For each call, the call after which its value is unreadable. See [`overwritten::ends`].
-    ends: Vec<Option<usize>>,
-    left: Remaining,
+    /// For each call, the call after which its value is unreadable. See
+    /// [`overwritten::overwriters`].
+    overwriters: Vec<Option<usize>>,
+    remaining: Remaining,
     view: View,
     frames: Vec<Frame>,
     /// For each placed call, the number of moves before it.
@@ -132,8 +138,8 @@ struct Search<'a> {
     /// The placed calls that are optional.
     optional: OptionalCalls,
     /// A random number for each call.
-    numbers: Vec<u128>,
-    /// The sum of `numbers` over the placed calls that are not optional: a hash of their set.
+    call_hashes: Vec<u128>,
+    /// The sum of `call_hashes` over the placed calls that are not optional: a hash of their set.
     sum: u128,
     /// Number of placed non-optional calls.
     done: usize,
@@ -141,31 +147,31 @@ struct Search<'a> {
     /// The latest return that made the search backtrack.
     blamed: Cell<usize>,
     steps: Cell<u64>,
-    steps_max: u64,
+    max_steps: u64,
 }
 
 impl<'a> Search<'a> {
     fn new(problem: &'a Problem<'a>, limits: Budget, steps: u64) -> Self {
         let calls = &problem.calls;
-        let left = Remaining::new(problem);
-        let is_written = |name| left.first_writer_of(name).is_some();
+        let remaining = Remaining::new(problem);
+        let is_written = |id| remaining.first_writer_of(id).is_some();
         Self {
             problem,
             origins: problem.values.origins(is_written),
-            ends: overwritten::ends(calls),
-            left,
-            view: View::Clear(ValueSegment::first(problem)),
+            overwriters: overwritten::overwriters(calls),
+            remaining,
+            view: View::Visible(ValueSegment::initial(problem)),
             frames: Vec::with_capacity(calls.len()),
             placed: vec![None; calls.len()],
-            seen: Seen::new(limits.remembered),
+            seen: Seen::new(limits.cache_size),
             optional: OptionalCalls::new(),
-            numbers: (0..calls.len()).map(configuration::number).collect(),
+            call_hashes: (0..calls.len()).map(configuration::call_hash).collect(),
             sum: 0,
             done: 0,
             best: Best::default(),
             blamed: Cell::new(0),
             steps: Cell::new(steps),
-            steps_max: limits.steps,
+            max_steps: limits.steps,
         }
     }
 
@@ -174,11 +180,11 @@ impl<'a> Search<'a> {
     }
 
     fn count_move(&self) {
-        self.steps.set(self.steps.get() + MOVE_STEPS);
+        self.steps.set(self.steps.get() + STEPS_PER_MOVE);
     }
 
     fn is_budget_exhausted(&self) -> bool {
-        self.steps.get() > self.steps_max
+        self.steps.get() > self.max_steps
     }
 
     /// Records that a configuration was abandoned because `call` must be placed. If the whole
@@ -194,7 +200,7 @@ impl<'a> Search<'a> {
 
     /// The earliest return time of the remaining calls. Calls invoked later cannot be placed yet.
     fn barrier(&self) -> u64 {
-        let first = self.left.first_return();
+        let first = self.remaining.first_return();
         first.map_or(NEVER, |call| self.call(call).until)
     }
 
@@ -205,27 +211,27 @@ impl<'a> Search<'a> {
     }
 
     /// Whether the key's current value is consistent with the call's response.
-    fn fits(&self, call: &Call) -> bool {
-        let View::Clear(ValueSegment { held, .. }) = self.view else {
+    fn matches_response(&self, call: &Call) -> bool {
+        let View::Visible(ValueSegment { state, .. }) = self.view else {
             return call.is_blind();
         };
-        let name = self.problem.values.name_of(held);
-        match call.needs {
+        let id = self.problem.values.id_of(state);
+        match call.precondition {
             Precondition::Anything => true,
-            Precondition::Is(wanted) => name == Some(wanted),
-            Precondition::IsNot(refused) => name != Some(refused),
+            Precondition::Is(wanted) => id == Some(wanted),
+            Precondition::IsNot(excluded) => id != Some(excluded),
         }
     }
 
-    /// Whether a remaining call invoked by `until` could read `held`, unchanged or after appends.
-    fn may_be_read(&self, held: KeyState, until: u64) -> bool {
+    /// Whether a remaining call invoked by `until` could read `state`, unchanged or after appends.
+    fn may_be_read(&self, state: KeyState, until: u64) -> bool {
         let values = &self.problem.values;
-        let is_near = |call: usize| self.call(call).from <= until;
-        let needing = values
-            .name_of(held)
-            .and_then(|name| self.left.needing(name).next());
-        values.may_grow(held)
-            || needing.is_some_and(is_near)
-            || self.left.refusing().next().is_some_and(is_near)
+        let is_in_time = |call: usize| self.call(call).from <= until;
+        let calls_needing = values
+            .id_of(state)
+            .and_then(|id| self.remaining.calls_needing(id).next());
+        values.may_grow(state)
+            || calls_needing.is_some_and(is_in_time)
+            || self.remaining.failed_cas().next().is_some_and(is_in_time)
     }
 }

@@ -8,7 +8,7 @@ use crate::value::KeyState;
 #[derive(Debug, Clone, Copy)]
 pub(super) enum View {
     /// The value of the key.
-    Clear(ValueSegment),
+    Visible(ValueSegment),
     /// Nothing: no call reads the key before the next blind write.
     Hidden,
 }
@@ -16,12 +16,12 @@ pub(super) enum View {
 /// The value of the key since the last blind write.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct ValueSegment {
-    pub(super) held: KeyState,
+    pub(super) state: KeyState,
     /// The number of moves before that write.
     pub(super) start: usize,
     /// Blind calls invoked by this time can also be placed just before that write.
     pub(super) reach: Option<u64>,
-    /// The sum of `Search::numbers` over the unplaced blind calls that can go before that write.
+    /// The sum of the hashes of the unplaced blind calls that can go before that write.
     pub(super) covered: u128,
     /// Whether a later call must still read the last effect. `Move::Hide` covers the orders in
     /// which no call reads it.
@@ -30,9 +30,9 @@ pub(super) struct ValueSegment {
 
 impl ValueSegment {
     /// The segment before the first call.
-    pub(super) fn first(problem: &Problem) -> Self {
+    pub(super) fn initial(problem: &Problem) -> Self {
         Self {
-            held: problem.values.held(problem.first),
+            state: problem.values.state_of(problem.first),
             start: 0,
             reach: None,
             covered: 0,
@@ -54,7 +54,7 @@ pub(super) enum Move {
 
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Frame {
-    pub(super) play: Move,
+    pub(super) mv: Move,
     /// Whether the move had no alternative.
     pub(super) forced: bool,
     /// The view before the move.
@@ -64,90 +64,86 @@ pub(super) struct Frame {
 impl Search<'_> {
     /// Makes a move, and returns `false` if it made some read unsatisfiable. The move is made in
     /// either case.
-    pub(super) fn make_move(&mut self, play: Move, forced: bool) -> bool {
+    pub(super) fn make_move(&mut self, mv: Move, forced: bool) -> bool {
         self.count_move();
         let before = self.view;
-        self.view = match play {
-            Move::Place(call) => View::Clear(self.segment_after(call)),
+        self.view = match mv {
+            Move::Place(call) => View::Visible(self.segment_after(call)),
             Move::EndSegment => View::Hidden,
             Move::Hide(call) => match before {
                 View::Hidden => View::Hidden,
-                View::Clear(segment) => View::Clear(ValueSegment {
-                    covered: segment.covered.wrapping_sub(self.numbers[call]),
+                View::Visible(segment) => View::Visible(ValueSegment {
+                    covered: segment.covered.wrapping_sub(self.call_hashes[call]),
                     // An unforced `Hide` is only useful if a later call reads the value.
                     awaited: segment.awaited || !forced,
                     ..segment
                 }),
             },
         };
-        if let Move::Place(call) | Move::Hide(call) = play {
+        if let Move::Place(call) | Move::Hide(call) = mv {
             self.placed[call] = Some(self.frames.len());
-            if self.call(call).counts() {
-                self.sum = self.sum.wrapping_add(self.numbers[call]);
+            if self.call(call).is_required() {
+                self.sum = self.sum.wrapping_add(self.call_hashes[call]);
                 self.done += 1;
             } else {
                 self.optional.push(call);
             }
-            self.left.take(call, &self.problem.calls[call]);
+            self.remaining.remove(call, &self.problem.calls[call]);
         }
-        self.frames.push(Frame {
-            play,
-            forced,
-            before,
-        });
-        !self.loses_needed_value(play, before)
+        self.frames.push(Frame { mv, forced, before });
+        !self.loses_needed_value(mv, before)
     }
 
-    fn segment_after(&self, number: usize) -> ValueSegment {
-        let call = self.call(number);
+    fn segment_after(&self, index: usize) -> ValueSegment {
+        let call = self.call(index);
         let values = &self.problem.values;
         match (self.view, call.effect) {
-            (View::Hidden, Effect::Set(name)) => ValueSegment {
-                held: values.held(name),
+            (View::Hidden, Effect::Set(id)) => ValueSegment {
+                state: values.state_of(id),
                 start: self.frames.len(),
                 reach: Some(self.barrier()),
-                covered: self.open_and_blind(number),
+                covered: self.hash_pending_blind_calls(index),
                 awaited: true,
             },
-            (View::Hidden, _) => unreachable!("{call:?} is no blind write"),
-            (View::Clear(segment), effect) => {
-                let covered = if call.counts() && self.is_covered(number) {
-                    segment.covered.wrapping_sub(self.numbers[number])
+            (View::Hidden, _) => unreachable!("{call:?} is not a blind write"),
+            (View::Visible(segment), effect) => {
+                let covered = if call.is_required() && self.is_covered(index) {
+                    segment.covered.wrapping_sub(self.call_hashes[index])
                 } else {
                     segment.covered
                 };
-                let held = match effect {
-                    Effect::Nothing => segment.held,
-                    Effect::Set(name) => values.held(name),
-                    Effect::Append(piece) => values.append(segment.held, piece),
+                let state = match effect {
+                    Effect::Nothing => segment.state,
+                    Effect::Set(id) => values.state_of(id),
+                    Effect::Append(piece) => values.append(segment.state, piece),
                 };
                 ValueSegment {
-                    held,
+                    state,
                     covered,
-                    awaited: call.is_blind() || !call.counts(),
+                    awaited: call.is_blind() || !call.is_required(),
                     ..segment
                 }
             }
         }
     }
 
-    /// Sums `numbers` over the blind calls, other than `except`, that could be placed now.
-    fn open_and_blind(&self, except: usize) -> u128 {
+    /// Sums `call_hashes` over the blind calls, other than `except`, that could be placed now.
+    fn hash_pending_blind_calls(&self, except: usize) -> u128 {
         let barrier = self.barrier();
         let mut sum = 0_u128;
         let open = self
-            .left
+            .remaining
             .iter()
             .take_while(|&call| self.call(call).from <= barrier);
-        for number in open {
+        for index in open {
             self.step();
-            let call = self.call(number);
-            if number != except
+            let call = self.call(index);
+            if index != except
                 && call.is_blind()
-                && call.counts()
-                && self.is_next_of_client(number)
+                && call.is_required()
+                && self.is_next_of_client(index)
             {
-                sum = sum.wrapping_add(self.numbers[number]);
+                sum = sum.wrapping_add(self.call_hashes[index]);
             }
         }
         sum
@@ -158,16 +154,16 @@ impl Search<'_> {
         self.call(call).is_blind()
             && match self.view {
                 View::Hidden => true,
-                View::Clear(_) => self.is_covered(call),
+                View::Visible(_) => self.is_covered(call),
             }
     }
 
     /// Whether a blind call can be placed right before the last blind write.
-    pub(super) fn is_covered(&self, number: usize) -> bool {
-        let View::Clear(ValueSegment { start, reach, .. }) = self.view else {
+    pub(super) fn is_covered(&self, index: usize) -> bool {
+        let View::Visible(ValueSegment { start, reach, .. }) = self.view else {
             return false;
         };
-        let call = self.call(number);
+        let call = self.call(index);
         let was_placed = |&before: &usize| self.placed[before].is_some_and(|moves| moves < start);
         call.is_blind()
             && reach.is_some_and(|reach| call.from <= reach)
@@ -178,10 +174,10 @@ impl Search<'_> {
     pub(super) fn undo(&mut self) -> Option<Frame> {
         let frame = self.frames.pop()?;
         self.count_move();
-        if let Move::Place(call) | Move::Hide(call) = frame.play {
-            self.left.put_back(call, &self.problem.calls[call]);
-            if self.call(call).counts() {
-                self.sum = self.sum.wrapping_sub(self.numbers[call]);
+        if let Move::Place(call) | Move::Hide(call) = frame.mv {
+            self.remaining.reinsert(call, &self.problem.calls[call]);
+            if self.call(call).is_required() {
+                self.sum = self.sum.wrapping_sub(self.call_hashes[call]);
                 self.done -= 1;
             } else {
                 self.optional.pop();
@@ -189,7 +185,7 @@ impl Search<'_> {
             self.placed[call] = None;
         }
         self.view = frame.before;
-        self.best.forget(self.frames.len());
+        self.best.truncate(self.frames.len());
         Some(frame)
     }
 }

@@ -10,20 +10,20 @@ pub(super) struct Best {
     returns: usize,
     frames: Vec<Frame>,
     /// The length of the common prefix of `frames` and the search's current moves.
-    same: usize,
+    common_len: usize,
 }
 
 impl Best {
     /// Records that the search backtracked to its first `moves` moves.
-    pub(super) fn forget(&mut self, moves: usize) {
-        self.same = self.same.min(moves);
+    pub(super) fn truncate(&mut self, moves: usize) {
+        self.common_len = self.common_len.min(moves);
     }
 }
 
 impl Search<'_> {
     /// Called before backtracking. Saves the current moves if they linearize a longer prefix.
     pub(super) fn save_if_longer(&mut self) {
-        let Some(first) = self.left.first_return() else {
+        let Some(first) = self.remaining.first_return() else {
             return;
         };
         self.blame(first);
@@ -33,24 +33,25 @@ impl Search<'_> {
         let best = &mut self.best;
         if returns > best.returns {
             best.returns = returns;
-            best.frames.truncate(best.same);
-            best.frames.extend_from_slice(&self.frames[best.same..]);
-            best.same = best.frames.len();
+            best.frames.truncate(best.common_len);
+            best.frames
+                .extend_from_slice(&self.frames[best.common_len..]);
+            best.common_len = best.frames.len();
         }
     }
 
     pub(super) fn partial(&self) -> Partial {
         Partial {
             returns: self.best.returns,
-            order: order(self.problem, &self.best.frames),
+            order: frames_to_order(self.problem, &self.best.frames),
         }
     }
 
     /// Returns the current order followed by the remaining required calls, whose effects are never
     /// read.
-    pub(super) fn whole_order(&self) -> Vec<usize> {
-        let mut order = order(self.problem, &self.frames);
-        let unseen = self.left.iter().map(|call| self.call(call));
+    pub(super) fn complete_order(&self) -> Vec<usize> {
+        let mut order = frames_to_order(self.problem, &self.frames);
+        let unseen = self.remaining.iter().map(|call| self.call(call));
         order.extend(
             unseen
                 .filter(|call| call.is_mandatory())
@@ -61,17 +62,17 @@ impl Search<'_> {
 }
 
 /// Returns the order produced by `frames`, as positions in the history.
-fn order(problem: &Problem, frames: &[Frame]) -> Vec<usize> {
+fn frames_to_order(problem: &Problem, frames: &[Frame]) -> Vec<usize> {
     let mut places = Vec::with_capacity(frames.len());
-    for (number, frame) in frames.iter().enumerate() {
-        let place = match (frame.play, frame.before) {
+    for (index, frame) in frames.iter().enumerate() {
+        let place = match (frame.mv, frame.before) {
             (Move::EndSegment, _) => continue,
-            (Move::Place(call), _) | (Move::Hide(call), View::Hidden) => (number, true, call),
-            (Move::Hide(call), View::Clear(segment)) => (segment.start, false, call),
+            (Move::Place(call), _) | (Move::Hide(call), View::Hidden) => (index, true, call),
+            (Move::Hide(call), View::Visible(segment)) => (segment.start, false, call),
         };
         places.push(place);
     }
-    places.sort_by_key(|&(number, is_at_end, _)| (number, is_at_end));
+    places.sort_by_key(|&(index, is_at_end, _)| (index, is_at_end));
     let position = |(_, _, call): (usize, bool, usize)| problem.calls[call].position;
     places.into_iter().map(position).collect()
 }

@@ -4,10 +4,10 @@
 use std::collections::BTreeMap;
 
 use super::check_operations;
-use super::random::{Random, RandomHistory, plant};
+use super::random::{Random, RandomHistory, inject_error};
 use crate::key_checker::Usage;
 use crate::problem::Problem;
-use crate::search::{Found, Strategy, search_in};
+use crate::search::{SearchResult, Strategy, search_with};
 use crate::{Action, Budget, History, Operation, Verdict, check};
 
 /// The sort key for one client's operations. Two zero-duration operations at the same instant have
@@ -25,22 +25,22 @@ fn comes_before(operations: &[Operation], first: usize, second: usize) -> bool {
     returned < b.invoked || same_client
 }
 
-/// Returns the key's value after the operation, or `None` if its response contradicts `held`.
-fn effect(operation: &Operation, held: Option<&[u8]>) -> Option<Option<Vec<u8>>> {
+/// Returns the key's value after the operation, or `None` if its response contradicts `current`.
+fn apply_operation(operation: &Operation, current: Option<&[u8]>) -> Option<Option<Vec<u8>>> {
     let known = operation.returned.is_some();
-    let same = || Some(held.map(<[u8]>::to_vec));
+    let same = || Some(current.map(<[u8]>::to_vec));
     match &operation.action {
-        Action::Get { value } if known && value.as_deref() != held => None,
+        Action::Get { value } if known && value.as_deref() != current => None,
         Action::Get { .. } => same(),
         Action::Put { value } => Some(Some(value.clone())),
-        Action::Append { value } => Some(Some([held.unwrap_or_default(), value].concat())),
+        Action::Append { value } => Some(Some([current.unwrap_or_default(), value].concat())),
         Action::Delete => Some(None),
         Action::CompareAndSet {
             expected,
             value,
             ok,
         } => {
-            let found = expected.as_deref() == held;
+            let found = expected.as_deref() == current;
             match (known && found != *ok, found) {
                 (true, _) => None,
                 (false, true) => Some(Some(value.clone())),
@@ -50,34 +50,35 @@ fn effect(operation: &Operation, held: Option<&[u8]>) -> Option<Option<Vec<u8>>>
     }
 }
 
-/// Whether there is an order of all operations in `must` and any of the others.
+/// Whether there is an order of all operations in `required` and any of the others.
 fn can_be_ordered(
     operations: &[Operation],
-    must: &[bool],
+    required: &[bool],
     placed: &mut [bool],
-    held: Option<&[u8]>,
+    current: Option<&[u8]>,
 ) -> bool {
     let all = || 0..operations.len();
-    if all().all(|position| placed[position] || !must[position]) {
+    if all().all(|position| placed[position] || !required[position]) {
         return true;
     }
     all().any(|position| {
-        let waits = all().any(|other| !placed[other] && comes_before(operations, other, position));
-        if placed[position] || waits {
+        let is_blocked =
+            all().any(|other| !placed[other] && comes_before(operations, other, position));
+        if placed[position] || is_blocked {
             return false;
         }
-        let Some(next) = effect(&operations[position], held) else {
+        let Some(next) = apply_operation(&operations[position], current) else {
             return false;
         };
         placed[position] = true;
-        let found = can_be_ordered(operations, must, placed, next.as_deref());
+        let found = can_be_ordered(operations, required, placed, next.as_deref());
         placed[position] = false;
         found
     })
 }
 
 /// Returns the positions of the completed operations in return order.
-fn returns(operations: &[Operation]) -> Vec<usize> {
+fn return_order(operations: &[Operation]) -> Vec<usize> {
     let known = |position: &usize| operations[*position].returned.is_some();
     let mut returns: Vec<usize> = (0..operations.len()).filter(known).collect();
     let order = |&position: &usize| {
@@ -89,45 +90,59 @@ fn returns(operations: &[Operation]) -> Vec<usize> {
 }
 
 /// Whether the first `cut` returns of one key are linearizable.
-fn cut_can_be_ordered(operations: &[Operation], cut: usize) -> bool {
-    let mut must = vec![false; operations.len()];
-    for &position in &returns(operations)[..cut] {
-        must[position] = true;
+fn is_cut_linearizable(operations: &[Operation], cut: usize) -> bool {
+    let mut required = vec![false; operations.len()];
+    for &position in &return_order(operations)[..cut] {
+        required[position] = true;
     }
     let mut placed = vec![false; operations.len()];
-    can_be_ordered(operations, &must, &mut placed, None)
+    can_be_ordered(operations, &required, &mut placed, None)
 }
 
 /// Whether a history of one key is linearizable.
 pub(super) fn is_linearizable(operations: &[Operation]) -> bool {
-    cut_can_be_ordered(operations, returns(operations).len())
+    is_cut_linearizable(operations, return_order(operations).len())
 }
 
 /// Returns the position of the first operation that cannot be linearized.
-fn first_break(operations: &[Operation]) -> usize {
-    let returns = returns(operations);
-    let breaks = |cut: &usize| !cut_can_be_ordered(operations, *cut);
-    let cut = (1..=returns.len()).find(breaks).expect("some cut breaks");
+fn first_violation(operations: &[Operation]) -> usize {
+    let returns = return_order(operations);
+    let fails = |cut: &usize| !is_cut_linearizable(operations, *cut);
+    let cut = (1..=returns.len())
+        .find(fails)
+        .expect("some cut should be non-linearizable");
     returns[cut - 1]
 }
 
-/// Panics unless `order` is a valid single-key linearization that includes everything in `must`.
-pub(super) fn replay(operations: &[Operation], order: &[usize], must: impl Fn(usize) -> bool) {
-    let mut turn = BTreeMap::new();
-    let mut held: Option<Vec<u8>> = None;
+/// Panics unless `order` is a valid single-key linearization with all `required` operations.
+pub(super) fn assert_valid_order(
+    operations: &[Operation],
+    order: &[usize],
+    required: impl Fn(usize) -> bool,
+) {
+    let mut index_of = BTreeMap::new();
+    let mut current: Option<Vec<u8>> = None;
     for (number, &position) in order.iter().enumerate() {
-        assert_eq!(turn.insert(position, number), None, "{position} comes once");
-        held = effect(&operations[position], held.as_deref()).expect("the answer fits");
+        assert_eq!(
+            index_of.insert(position, number),
+            None,
+            "{position} appears twice"
+        );
+        current = apply_operation(&operations[position], current.as_deref())
+            .expect("response should match the key's value");
     }
     for position in 0..operations.len() {
-        let placed = turn.get(&position);
-        assert!(placed.is_some() || !must(position), "{position} is missing");
+        let placed = index_of.get(&position);
+        assert!(
+            placed.is_some() || !required(position),
+            "{position} is missing"
+        );
         for other in 0..operations.len() {
             if comes_before(operations, other, position) && placed.is_some() {
-                let first = turn.get(&other);
+                let first = index_of.get(&other);
                 assert!(
                     first.is_some() && first < placed,
-                    "{other}, then {position}"
+                    "{other} must precede {position}"
                 );
             }
         }
@@ -135,13 +150,13 @@ pub(super) fn replay(operations: &[Operation], order: &[usize], must: impl Fn(us
 }
 
 /// Compares the verdict on a history of one key with brute force.
-fn agrees(operations: &[Operation], linearizable: bool) {
+fn assert_matches_brute_force(operations: &[Operation], linearizable: bool) {
     match check_operations(operations).verdict {
         Verdict::Linearizable { witness } => {
             assert!(linearizable, "{operations:?}");
             assert!(witness.len() <= 1);
             for key in &witness {
-                replay(operations, &key.order, |position| {
+                assert_valid_order(operations, &key.order, |position| {
                     operations[position].returned.is_some()
                 });
             }
@@ -153,35 +168,35 @@ fn agrees(operations: &[Operation], linearizable: bool) {
             ..
         } => {
             assert!(!linearizable && longest, "{operations:?}");
-            let wanted = first_break(operations);
-            assert_eq!(blocked, wanted, "{operations:?}");
-            let returns = returns(operations);
+            let expected = first_violation(operations);
+            assert_eq!(blocked, expected, "{operations:?}");
+            let returns = return_order(operations);
             let cut = returns.iter().position(|&position| position == blocked);
-            let before = &returns[..cut.expect("it returned")];
-            replay(operations, &prefix, |position| before.contains(&position));
+            let before = &returns[..cut.expect("blocked operation should have returned")];
+            assert_valid_order(operations, &prefix, |position| before.contains(&position));
         }
-        Verdict::Unknown { .. } => panic!("eight operations are few: {operations:?}"),
+        Verdict::Unknown { .. } => panic!("no verdict for a small history: {operations:?}"),
     }
 }
 
 /// Compares `count` linearizable and `count` non-linearizable histories with brute force, using the
 /// seeds after `seed`.
-fn agrees_on(count: u32, mut seed: u64) {
-    let (mut right, mut wrong, mut open, mut ties) = (0, 0, 0, 0);
-    while right < count || wrong < count {
+fn compare_with_brute_force(count: u32, mut seed: u64) {
+    let (mut valid, mut invalid, mut open, mut ties) = (0, 0, 0, 0);
+    while valid < count || invalid < count {
         seed += 1;
         let mut random = Random::new(seed);
-        let mut operations = RandomHistory::small(&mut random).tell(&mut random);
-        if right < count {
+        let mut operations = RandomHistory::small(&mut random).generate(&mut random);
+        if valid < count {
             assert!(is_linearizable(&operations), "{operations:?}");
-            agrees(&operations, true);
-            right += 1;
+            assert_matches_brute_force(&operations, true);
+            valid += 1;
         }
         for _ in 0..8 {
-            plant(&mut operations, &mut random);
-            if wrong < count && !is_linearizable(&operations) {
-                agrees(&operations, false);
-                wrong += 1;
+            inject_error(&mut operations, &mut random);
+            if invalid < count && !is_linearizable(&operations) {
+                assert_matches_brute_force(&operations, false);
+                invalid += 1;
                 break;
             }
         }
@@ -194,40 +209,47 @@ fn agrees_on(count: u32, mut seed: u64) {
         open > count / 5 * 2,
         "{open} histories have unknown outcomes"
     );
-    assert!(ties > count / 5 * 2, "{ties} histories have equal instants");
+    assert!(ties > count / 5 * 2, "only {ties} histories have ties");
 }
 
 #[test]
 fn matches_brute_force() {
-    agrees_on(10_000, 0);
+    compare_with_brute_force(10_000, 0);
 }
 
 #[test]
 #[ignore = "further seeds"]
 fn matches_brute_force_on_more_seeds() {
-    agrees_on(40_000, 1 << 32);
+    compare_with_brute_force(40_000, 1 << 32);
 }
 
 #[test]
 fn each_strategy_matches_brute_force() {
     for seed in 0..20_000 {
         let mut random = Random::new(2 << 40 | seed);
-        let operations = super::random::noise(&mut random);
-        let history = History::new(operations.clone()).expect("a history");
-        let (_, all) = history.keys().next().expect("one key");
+        let operations = super::random::random_responses(&mut random);
+        let history = History::new(operations.clone()).expect("history should be valid");
+        let (_, all) = history.keys().next().expect("history should have one key");
         let returns = Problem::returns(&history, all);
         let problem = Problem::new(&history, all, &returns, returns.len());
-        for way in [Strategy::Deep, Strategy::Wide] {
-            let found = search_in(&[way], &problem, Budget::default(), &mut Usage::default());
+        for strategy in [Strategy::DepthFirst, Strategy::BreadthFirst] {
+            let found = search_with(
+                &[strategy],
+                &problem,
+                Budget::default(),
+                &mut Usage::default(),
+            );
             match found {
-                Found::Order(order) => replay(&operations, &order, |position| {
+                SearchResult::Order(order) => assert_valid_order(&operations, &order, |position| {
                     operations[position].returned.is_some()
                 }),
-                Found::Nothing { broken, .. } => assert!(
-                    !cut_can_be_ordered(&operations, broken),
-                    "{way:?} finds no order of {operations:?}"
+                SearchResult::NoOrder { failing_cut, .. } => assert!(
+                    !is_cut_linearizable(&operations, failing_cut),
+                    "{strategy:?} wrongly rejected {operations:?}"
                 ),
-                Found::Budget { .. } => panic!("seven operations are few: {operations:?}"),
+                SearchResult::OutOfBudget { .. } => {
+                    panic!("no verdict for a small history: {operations:?}")
+                }
             }
         }
     }
@@ -235,28 +257,31 @@ fn each_strategy_matches_brute_force() {
 
 #[test]
 fn matches_brute_force_on_random_responses() {
-    let (mut right, mut wrong) = (0, 0);
+    let (mut valid, mut invalid) = (0, 0);
     for seed in 0..40_000 {
         let mut random = Random::new(1 << 40 | seed);
-        let operations = super::random::noise(&mut random);
+        let operations = super::random::random_responses(&mut random);
         let linearizable = is_linearizable(&operations);
-        agrees(&operations, linearizable);
-        right += u32::from(linearizable);
-        wrong += u32::from(!linearizable);
+        assert_matches_brute_force(&operations, linearizable);
+        valid += u32::from(linearizable);
+        invalid += u32::from(!linearizable);
     }
     assert!(
-        right > 5_000 && wrong > 5_000,
-        "{right} right, {wrong} wrong"
+        valid > 5_000 && invalid > 5_000,
+        "{valid} valid, {invalid} invalid"
     );
 }
 
 /// Rewrites a history so that a missing key is represented by the empty value.
-fn without_absence(operations: &[Operation]) -> Vec<Operation> {
+fn missing_as_empty(operations: &[Operation]) -> Vec<Operation> {
     let mut operations = operations.to_vec();
     for Operation { action, .. } in &mut operations {
         match action {
-            Action::Get { value: held } | Action::CompareAndSet { expected: held, .. } => {
-                held.get_or_insert_default();
+            Action::Get { value: current }
+            | Action::CompareAndSet {
+                expected: current, ..
+            } => {
+                current.get_or_insert_default();
             }
             Action::Delete => *action = Action::Put { value: Vec::new() },
             Action::Put { .. } | Action::Append { .. } => {}
@@ -267,26 +292,26 @@ fn without_absence(operations: &[Operation]) -> Vec<Operation> {
 
 #[test]
 fn missing_key_as_empty_matches_brute_force() {
-    let (mut right, mut wrong) = (0, 0);
+    let (mut valid, mut invalid) = (0, 0);
     for seed in 0..20_000 {
-        let operations = super::random::noise(&mut Random::new(1 << 41 | seed));
-        let must: Vec<bool> = operations
+        let operations = super::random::random_responses(&mut Random::new(1 << 41 | seed));
+        let required: Vec<bool> = operations
             .iter()
             .map(|operation| operation.returned.is_some())
             .collect();
         let mut placed = vec![false; operations.len()];
-        let plain = without_absence(&operations);
-        let linearizable = can_be_ordered(&plain, &must, &mut placed, Some(&[]));
-        let history = History::new(operations).expect("a history");
+        let plain = missing_as_empty(&operations);
+        let linearizable = can_be_ordered(&plain, &required, &mut placed, Some(&[]));
+        let history = History::new(operations).expect("history should be valid");
         let history = history.with_absent_as_empty(true);
         let verdict = check(&history, Budget::default()).verdict;
-        let says = matches!(verdict, Verdict::Linearizable { .. });
-        assert_eq!(says, linearizable, "{:?}", history.operations());
-        right += u32::from(linearizable);
-        wrong += u32::from(!linearizable);
+        let actual = matches!(verdict, Verdict::Linearizable { .. });
+        assert_eq!(actual, linearizable, "{:?}", history.operations());
+        valid += u32::from(linearizable);
+        invalid += u32::from(!linearizable);
     }
     assert!(
-        right > 2_000 && wrong > 2_000,
-        "{right} right, {wrong} wrong"
+        valid > 2_000 && invalid > 2_000,
+        "{valid} valid, {invalid} invalid"
     );
 }

@@ -1,36 +1,41 @@
 //! Performance tests. Cost is measured in steps because wall-clock time depends on the machine.
 
-use super::random::{Random, RandomHistory, plant};
-use super::{append, blocked, check_operations, get, lost, put, swap};
+use super::random::{Random, RandomHistory, inject_error};
+use super::{append, blocked, cas, check_operations, get, put, without_response};
 use crate::key_checker::Usage;
 use crate::problem::Problem;
-use crate::search::{Found, search};
+use crate::search::{SearchResult, search};
 use crate::{Action, Budget, History, Operation, Verdict, check};
 
-fn busy(values: usize, lost: usize) -> RandomHistory {
+fn busy_history(values: usize, lost: usize) -> RandomHistory {
     RandomHistory {
         operations: 10_000,
         clients: 10,
         keys: 10,
         values,
         lost,
-        pause_max: 2,
+        max_pause: 2,
         others: 5,
     }
 }
 
 /// Generates a linearizable history in which all clients' operations are concurrent.
-fn crowd(clients: usize, values: usize, others: usize, random: &mut Random) -> Vec<Operation> {
+fn concurrent_history(
+    clients: usize,
+    values: usize,
+    others: usize,
+    random: &mut Random,
+) -> Vec<Operation> {
     let random_history = RandomHistory {
         operations: clients,
         clients: 1,
         keys: 1,
         values,
         lost: 0,
-        pause_max: 1,
+        max_pause: 1,
         others,
     };
-    let mut operations = random_history.tell(random);
+    let mut operations = random_history.generate(random);
     for (client, operation) in operations.iter_mut().enumerate() {
         operation.client = client as u64;
         operation.key = b"k".to_vec();
@@ -44,10 +49,13 @@ fn crowd(clients: usize, values: usize, others: usize, random: &mut Random) -> V
     shuffled
 }
 
-fn judge_within(operations: Vec<Operation>, steps: u64, remembered: usize) -> Verdict {
-    let budget = Budget { steps, remembered };
-    let report = check(&History::new(operations).expect("a history"), budget);
-    assert!(report.remembered <= remembered, "{report:?}");
+fn check_with_budget(operations: Vec<Operation>, steps: u64, cache_size: usize) -> Verdict {
+    let budget = Budget { steps, cache_size };
+    let report = check(
+        &History::new(operations).expect("history should be valid"),
+        budget,
+    );
+    assert!(report.cache_size <= cache_size, "{report:?}");
     // The last step may overshoot by scanning a whole window or copying an order.
     assert!(report.steps <= steps + 1_000, "{report:?}");
     report.verdict
@@ -57,20 +65,20 @@ fn judge_within(operations: Vec<Operation>, steps: u64, remembered: usize) -> Ve
 fn large_history_takes_few_steps() {
     for seed in 0..10 {
         for (lost, values) in [(0, 1_000), (0, 5), (1, 50), (5, 1_000)] {
-            let operations = busy(values, lost).tell(&mut Random::new(seed));
+            let operations = busy_history(values, lost).generate(&mut Random::new(seed));
             let report = check_operations(&operations);
-            let fine = matches!(report.verdict, Verdict::Linearizable { .. });
-            assert!(fine, "seed {seed}: {:?}", report.verdict);
-            let steps_max = if lost == 0 { 150_000 } else { 500_000 };
+            let is_ok = matches!(report.verdict, Verdict::Linearizable { .. });
+            assert!(is_ok, "seed {seed}: {:?}", report.verdict);
+            let max_steps = if lost == 0 { 150_000 } else { 500_000 };
             assert!(
-                report.steps < steps_max,
+                report.steps < max_steps,
                 "seed {seed}: {} steps",
                 report.steps
             );
             assert!(
-                report.remembered < 20_000,
-                "{} remembered",
-                report.remembered
+                report.cache_size < 20_000,
+                "{} cached configurations",
+                report.cache_size
             );
         }
     }
@@ -81,7 +89,7 @@ fn stale_read_in_large_history_takes_few_steps() {
     let mut found = 0;
     for seed in 0..20 {
         let mut random = Random::new(seed);
-        let mut operations = busy(1_000, 0).tell(&mut random);
+        let mut operations = busy_history(1_000, 0).generate(&mut random);
         let read = |operation: &Operation| {
             let value = matches!(operation.action, Action::Get { value: Some(_) });
             value && operation.key == b"key 3"
@@ -105,28 +113,30 @@ fn stale_read_in_large_history_takes_few_steps() {
 
 #[test]
 fn concurrent_operations_stay_within_budget() {
-    let (mut decided, mut open) = (0, 0);
+    let (mut decided, mut undecided) = (0, 0);
     for seed in 0..60 {
         let mut random = Random::new(seed);
         let values = [2, 5, 1_000][random.below(3)];
         let others = [0, 3, 15][random.below(3)];
-        let mut operations = crowd(100, values, others, &mut random);
-        match judge_within(operations.clone(), 300_000, 10_000) {
+        let mut operations = concurrent_history(100, values, others, &mut random);
+        match check_with_budget(operations.clone(), 300_000, 10_000) {
             Verdict::Linearizable { .. } => decided += 1,
-            Verdict::NotLinearizable { .. } => panic!("seed {seed}: it is linearizable"),
-            Verdict::Unknown { .. } => open += 1,
+            Verdict::NotLinearizable { .. } => {
+                panic!("seed {seed}: expected a linearizable history")
+            }
+            Verdict::Unknown { .. } => undecided += 1,
         }
         // No operation wrote this value.
-        operations.push(get(100, Some("nobody"), 0, 1_005));
-        match judge_within(operations, 300_000, 10_000) {
-            Verdict::Linearizable { .. } => panic!("seed {seed}: it is not linearizable"),
+        operations.push(get(100, Some("unwritten"), 0, 1_005));
+        match check_with_budget(operations, 300_000, 10_000) {
+            Verdict::Linearizable { .. } => panic!("seed {seed}: expected a violation"),
             Verdict::NotLinearizable { .. } => decided += 1,
-            Verdict::Unknown { .. } => open += 1,
+            Verdict::Unknown { .. } => undecided += 1,
         }
     }
     assert!(
         decided >= 80,
-        "{decided} of 120 were decided, {open} were not"
+        "{decided} of 120 were decided, {undecided} were not"
     );
 }
 
@@ -138,15 +148,15 @@ fn concurrent_swaps_stay_within_budget() {
     let mut operations = vec![put(1_000, "0", 0, 1)];
     for client in 0..100 {
         let (from, to) = (name(client), name(client + 1));
-        operations.push(swap(client as u64, (Some(&from), &to), true, 2, 100));
+        operations.push(cas(client as u64, (Some(&from), &to), true, 2, 100));
     }
     assert!(matches!(
-        judge_within(operations.clone(), 1_000_000, 10_000),
+        check_with_budget(operations.clone(), 1_000_000, 10_000),
         Verdict::Linearizable { .. } | Verdict::Unknown { .. }
     ));
-    operations.push(swap(200, (Some("7"), "9"), true, 2, 100));
+    operations.push(cas(200, (Some("7"), "9"), true, 2, 100));
     assert!(matches!(
-        judge_within(operations, 1_000_000, 10_000),
+        check_with_budget(operations, 1_000_000, 10_000),
         Verdict::NotLinearizable { .. } | Verdict::Unknown { .. }
     ));
 }
@@ -156,12 +166,12 @@ fn concurrent_appends_take_few_steps() {
     let mut operations: Vec<Operation> = (0..100)
         .map(|client| append(client, &format!("{client} "), 0, 10))
         .collect();
-    let wanted: String = (0..100).rev().map(|client| format!("{client} ")).collect();
-    operations.push(get(100, Some(&wanted), 11, 12));
+    let expected: String = (0..100).rev().map(|client| format!("{client} ")).collect();
+    operations.push(get(100, Some(&expected), 11, 12));
     let report = check_operations(&operations);
     assert!(matches!(report.verdict, Verdict::Linearizable { .. }));
     assert!(report.steps < 100_000, "{} steps", report.steps);
-    operations[100] = get(100, Some(&wanted.replace("50 ", "50 50 ")), 11, 12);
+    operations[100] = get(100, Some(&expected.replace("50 ", "50 50 ")), 11, 12);
     let report = check_operations(&operations);
     assert_eq!(blocked(&report), Some((100, true)));
     assert!(report.steps < 1_000_000, "{} steps", report.steps);
@@ -171,7 +181,12 @@ fn concurrent_appends_take_few_steps() {
 fn unread_lost_puts_are_cheap() {
     let mut operations = Vec::new();
     for number in 0..300_u64 {
-        operations.push(lost(put(number, &format!("lost {number}"), number, 0)));
+        operations.push(without_response(put(
+            number,
+            &format!("lost {number}"),
+            number,
+            0,
+        )));
         operations.push(put(
             1_000,
             &number.to_string(),
@@ -193,28 +208,28 @@ fn unread_lost_puts_are_cheap() {
 #[test]
 fn exhausted_budget_returns_unknown() {
     let mut random = Random::new(7);
-    let operations = busy(50, 1).tell(&mut random);
+    let operations = busy_history(50, 1).generate(&mut random);
     let unknown = |verdict| matches!(verdict, Verdict::Unknown { .. });
-    assert!(unknown(judge_within(operations.clone(), 0, 10)));
-    assert!(unknown(judge_within(operations.clone(), 5_000, 10)));
+    assert!(unknown(check_with_budget(operations.clone(), 0, 10)));
+    assert!(unknown(check_with_budget(operations.clone(), 5_000, 10)));
     // Without the configuration cache, the search is slower but still correct.
-    let verdict = judge_within(operations, 50_000_000, 0);
+    let verdict = check_with_budget(operations, 50_000_000, 0);
     assert!(matches!(verdict, Verdict::Linearizable { .. }));
 }
 
 #[test]
 fn expensive_key_does_not_mask_violation() {
-    let mut operations = crowd(100, 2, 15, &mut Random::new(3));
-    operations.push(get(100, Some("nobody"), 0, 1_005));
+    let mut operations = concurrent_history(100, 2, 15, &mut Random::new(3));
+    operations.push(get(100, Some("unwritten"), 0, 1_005));
     let easy = operations.len();
     for mut operation in [put(201, "1", 0, 1), get(201, Some("2"), 2, 3)] {
         operation.key = b"easy".to_vec();
         operations.push(operation);
     }
-    let history = History::new(operations).expect("a history");
+    let history = History::new(operations).expect("history should be valid");
     let budget = Budget {
         steps: 2_000,
-        remembered: 100,
+        cache_size: 100,
     };
     assert_eq!(blocked(&check(&history, budget)), Some((easy + 1, true)));
 }
@@ -229,10 +244,10 @@ fn with_lost_writes(seed: u64) -> Vec<Operation> {
         keys: 1,
         values: 1_000_000,
         lost: 0,
-        pause_max: 3,
+        max_pause: 3,
         others: 5,
     };
-    let mut operations = random_history.tell(&mut random);
+    let mut operations = random_history.generate(&mut random);
     for nth in 0..24 {
         let value = format!("lost {nth}").into_bytes();
         let action = match nth % 3 {
@@ -255,9 +270,9 @@ fn with_lost_writes(seed: u64) -> Vec<Operation> {
 #[test]
 fn unread_lost_writes_are_cheap_in_busy_history() {
     for seed in 0..20 {
-        let report = judge_within(with_lost_writes(seed), 2_000_000, 100_000);
-        let fine = matches!(report, Verdict::Linearizable { .. });
-        assert!(fine, "seed {seed}: {report:?}");
+        let report = check_with_budget(with_lost_writes(seed), 2_000_000, 100_000);
+        let is_ok = matches!(report, Verdict::Linearizable { .. });
+        assert!(is_ok, "seed {seed}: {report:?}");
     }
 }
 
@@ -268,7 +283,7 @@ fn later_or_lost_put_keeps_appends_cheap() {
         .collect();
     let seen: String = (0..12).rev().map(|client| format!("{client} ")).collect();
     operations.push(get(12, Some(&seen), 11, 12));
-    for write in [put(12, "x", 13, 14), lost(put(13, "y", 0, 0))] {
+    for write in [put(12, "x", 13, 14), without_response(put(13, "y", 0, 0))] {
         operations.push(write);
         let report = check_operations(&operations);
         assert!(matches!(report.verdict, Verdict::Linearizable { .. }));
@@ -315,7 +330,7 @@ fn indexes_many_values_with_common_prefix() {
         operations.push(put(2, &format!("v{number}"), at, at));
     }
     assert!(matches!(
-        judge_within(operations, 0, 10),
+        check_with_budget(operations, 0, 10),
         Verdict::Unknown { .. }
     ));
 }
@@ -324,7 +339,7 @@ fn indexes_many_values_with_common_prefix() {
 fn shorter_cut_finds_violation_within_budget() {
     let budget = Budget {
         steps: 500,
-        remembered: 1_000,
+        cache_size: 1_000,
     };
     let mut found = 0;
     for seed in 0..2_000 {
@@ -335,20 +350,20 @@ fn shorter_cut_finds_violation_within_budget() {
             keys: 1,
             values: 3,
             lost: 20,
-            pause_max: 2,
+            max_pause: 2,
             others: 10,
         };
-        let mut operations = random_history.tell(&mut random);
-        plant(&mut operations, &mut random);
-        let history = History::new(operations).expect("a history");
-        let (_, all) = history.keys().next().expect("one key");
+        let mut operations = random_history.generate(&mut random);
+        inject_error(&mut operations, &mut random);
+        let history = History::new(operations).expect("history should be valid");
+        let (_, all) = history.keys().next().expect("history should have one key");
         let returns = Problem::returns(&history, all);
         let whole = Problem::new(&history, all, &returns, returns.len());
         let is_open = matches!(
             search(&whole, budget, &mut Usage::default()),
-            Found::Budget { .. }
+            SearchResult::OutOfBudget { .. }
         );
         found += u32::from(is_open && blocked(&check(&history, budget)).is_some());
     }
-    assert!(found > 0, "no history is broken early and hard late");
+    assert!(found > 0, "no violation was found by a shorter cut");
 }

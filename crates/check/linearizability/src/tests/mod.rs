@@ -2,8 +2,8 @@
 
 mod brute;
 mod costs;
+mod injected;
 mod live;
-mod planted;
 mod random;
 mod recorded;
 mod recordings;
@@ -13,7 +13,7 @@ use crate::{Action, Budget, History, Operation, Report, Verdict, check};
 
 /// Checks a history with the default budget.
 fn check_operations(operations: &[Operation]) -> Report {
-    let history = History::new(operations.to_vec()).expect("a history");
+    let history = History::new(operations.to_vec()).expect("history should be valid");
     check(&history, Budget::default())
 }
 
@@ -46,7 +46,7 @@ fn delete(client: u64, invoked: u64, returned: u64) -> Operation {
     operation(client, Action::Delete, invoked, Some(returned))
 }
 
-fn swap(
+fn cas(
     client: u64,
     (expected, value): (Option<&str>, &str),
     ok: bool,
@@ -62,7 +62,7 @@ fn swap(
 }
 
 /// The same operation with an unknown outcome.
-fn lost(mut operation: Operation) -> Operation {
+fn without_response(mut operation: Operation) -> Operation {
     operation.returned = None;
     operation
 }

@@ -20,7 +20,7 @@ impl Random {
 
     pub(super) fn below(&mut self, end: usize) -> usize {
         let end = end as u64;
-        usize::try_from(self.next() % end).expect("it is below a usize")
+        usize::try_from(self.next() % end).expect("value should fit in usize")
     }
 
     pub(super) fn percent(&mut self, chance: usize) -> bool {
@@ -38,16 +38,16 @@ pub(super) struct RandomHistory {
     /// Percentage of operations that get no response.
     pub(super) lost: usize,
     /// Maximum time between two events.
-    pub(super) pause_max: usize,
+    pub(super) max_pause: usize,
     /// Percentage each of appends, deletes and compare-and-sets. The rest are gets and puts.
     pub(super) others: usize,
 }
 
 /// The values used in histories with few distinct values. Appends can turn some into others.
-const FEW: [&str; 4] = ["0", "", "1", "01"];
+const FEW_VALUES: [&str; 4] = ["0", "", "1", "01"];
 
 /// A pending operation.
-struct Open {
+struct PendingOp {
     position: usize,
     applied: bool,
 }
@@ -59,56 +59,62 @@ impl RandomHistory {
             operations: 1 + random.below(8),
             clients: 1 + random.below(4),
             keys: 1,
-            values: 1 + random.below(FEW.len()),
+            values: 1 + random.below(FEW_VALUES.len()),
             lost: [0, 20, 50][random.below(3)],
-            pause_max: random.below(3),
+            max_pause: random.below(3),
             others: [0, 10, 20][random.below(3)],
         }
     }
 
     /// Generates a history of random clients against a correct store.
-    pub(super) fn tell(&self, random: &mut Random) -> Vec<Operation> {
-        let mut told: Vec<Operation> = Vec::new();
-        let mut held: Vec<Option<Vec<u8>>> = vec![None; self.keys];
-        let mut open: Vec<Option<Open>> = (0..self.clients).map(|_| None).collect();
+    pub(super) fn generate(&self, random: &mut Random) -> Vec<Operation> {
+        let mut history: Vec<Operation> = Vec::new();
+        let mut current: Vec<Option<Vec<u8>>> = vec![None; self.keys];
+        let mut pending: Vec<Option<PendingOp>> = (0..self.clients).map(|_| None).collect();
         let mut abandoned: Vec<usize> = Vec::new();
         let mut keys: Vec<usize> = Vec::new();
         let mut now = 0;
-        while told.len() < self.operations || open.iter().any(Option::is_some) {
-            now += random.below(self.pause_max + 1) as u64;
+        while history.len() < self.operations || pending.iter().any(Option::is_some) {
+            now += random.below(self.max_pause + 1) as u64;
             if !abandoned.is_empty() && random.percent(10) {
                 let position = abandoned.swap_remove(random.below(abandoned.len()));
-                apply(&mut told[position], &mut held[keys[position]]);
+                apply(&mut history[position], &mut current[keys[position]]);
             }
             let client = random.below(self.clients);
-            match open[client].take() {
-                None if told.len() < self.operations => {
+            match pending[client].take() {
+                None if history.len() < self.operations => {
                     let key = random.below(self.keys);
-                    told.push(self.ask(client, key, now, random));
+                    history.push(self.random_operation(client, key, now, random));
                     keys.push(key);
-                    open[client] = Some(Open {
-                        position: told.len() - 1,
+                    pending[client] = Some(PendingOp {
+                        position: history.len() - 1,
                         applied: false,
                     });
                 }
                 None => {}
-                Some(ask) if !ask.applied && random.percent(self.lost) => {
-                    abandoned.push(ask.position);
+                Some(op) if !op.applied && random.percent(self.lost) => {
+                    abandoned.push(op.position);
                 }
-                Some(ask) if !ask.applied => {
-                    apply(&mut told[ask.position], &mut held[keys[ask.position]]);
-                    open[client] = Some(Open {
+                Some(op) if !op.applied => {
+                    apply(&mut history[op.position], &mut current[keys[op.position]]);
+                    pending[client] = Some(PendingOp {
                         applied: true,
-                        ..ask
+                        ..op
                     });
                 }
-                Some(ask) => told[ask.position].returned = Some(now),
+                Some(op) => history[op.position].returned = Some(now),
             }
         }
-        told
+        history
     }
 
-    fn ask(&self, client: usize, key: usize, now: u64, random: &mut Random) -> Operation {
+    fn random_operation(
+        &self,
+        client: usize,
+        key: usize,
+        now: u64,
+        random: &mut Random,
+    ) -> Operation {
         let value = self.value(random);
         let others = self.others;
         let action = match random.below(100) {
@@ -133,28 +139,28 @@ impl RandomHistory {
 
     fn value(&self, random: &mut Random) -> Vec<u8> {
         let number = random.below(self.values);
-        match FEW.get(number) {
-            Some(value) if self.values <= FEW.len() => value.as_bytes().to_vec(),
+        match FEW_VALUES.get(number) {
+            Some(value) if self.values <= FEW_VALUES.len() => value.as_bytes().to_vec(),
             _ => number.to_string().into_bytes(),
         }
     }
 }
 
-/// Applies the operation to `held` and fills in its response.
-pub(super) fn apply(operation: &mut Operation, held: &mut Option<Vec<u8>>) {
+/// Applies the operation to `current` and fills in its response.
+pub(super) fn apply(operation: &mut Operation, current: &mut Option<Vec<u8>>) {
     match &mut operation.action {
-        Action::Get { value } => value.clone_from(held),
-        Action::Put { value } => *held = Some(value.clone()),
-        Action::Append { value } => held.get_or_insert_default().extend_from_slice(value),
-        Action::Delete => *held = None,
+        Action::Get { value } => value.clone_from(current),
+        Action::Put { value } => *current = Some(value.clone()),
+        Action::Append { value } => current.get_or_insert_default().extend_from_slice(value),
+        Action::Delete => *current = None,
         Action::CompareAndSet {
             expected,
             value,
             ok,
         } => {
-            *ok = held == expected;
+            *ok = current == expected;
             if *ok {
-                *held = Some(value.clone());
+                *current = Some(value.clone());
             }
         }
     }
@@ -162,7 +168,7 @@ pub(super) fn apply(operation: &mut Operation, held: &mut Option<Vec<u8>>) {
 
 /// Changes the response or the effect of one operation. The history stays well-formed but may no
 /// longer be linearizable.
-pub(super) fn plant(operations: &mut [Operation], random: &mut Random) {
+pub(super) fn inject_error(operations: &mut [Operation], random: &mut Random) {
     let others = [None, Some(""), Some("0"), Some("1"), Some("01"), Some("7")];
     let other = others[random.below(others.len())];
     let other = other.map(|value| value.as_bytes().to_vec());
@@ -180,14 +186,14 @@ pub(super) fn plant(operations: &mut [Operation], random: &mut Random) {
 }
 
 /// Generates up to seven operations with random responses.
-pub(super) fn noise(random: &mut Random) -> Vec<Operation> {
+pub(super) fn random_responses(random: &mut Random) -> Vec<Operation> {
     let random_history = RandomHistory {
         operations: 1 + random.below(7),
-        values: 1 + random.below(FEW.len()),
+        values: 1 + random.below(FEW_VALUES.len()),
         others: 16,
         ..RandomHistory::small(random)
     };
-    let mut operations = random_history.tell(random);
+    let mut operations = random_history.generate(random);
     for operation in &mut operations {
         let values = [None, Some(""), Some("0"), Some("1"), Some("01"), Some("11")];
         let value = values[random.below(values.len())];

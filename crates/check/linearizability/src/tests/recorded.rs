@@ -1,40 +1,48 @@
 //! Tests on large, realistic histories: the cost of checking them, and finding one wrong response
 //! among thousands.
 
-use super::brute::replay;
+use super::brute::assert_valid_order;
 use super::random::Random;
 use super::recordings::{
-    Recording, hundred, lab, lab_appends, lab_key, plant_lost_append, plant_stale_read, register,
+    Recording, append_request, inject_lost_append, inject_stale_read, jepsen_register_request,
+    kv_lab_request, read_write_request, single_key_request,
 };
 use super::{blocked, check_operations};
 use crate::{Operation, Report, Verdict};
 
-const CALM: Recording = Recording {
+const BASELINE: Recording = Recording {
     clients: 10,
     operations: 2_000,
     stalled: 2,
     lost: 0,
     tick: 1,
-    ask: lab,
+    request: kv_lab_request,
 };
 
 /// Returns the workloads, each with its limit on the average steps per operation.
 fn recordings() -> Vec<(&'static str, Recording, u64)> {
-    let of = |ask| Recording { ask, ..CALM };
-    let crowd = |ask| Recording {
+    let with_requests = |request| Recording {
+        request,
+        ..BASELINE
+    };
+    let many_clients = |request| Recording {
         clients: 50,
         operations: 5_000,
-        ..of(ask)
+        ..with_requests(request)
     };
     vec![
-        ("ten clients on ten keys", CALM, 20),
-        ("fifty clients on ten keys", crowd(lab), 50),
+        ("ten clients on ten keys", BASELINE, 20),
+        (
+            "fifty clients on ten keys",
+            many_clients(kv_lab_request),
+            50,
+        ),
         (
             "fifty clients on ten keys, with partitions and timeouts",
             Recording {
                 stalled: 20,
                 lost: 2,
-                ..crowd(lab)
+                ..many_clients(kv_lab_request)
             },
             50,
         ),
@@ -42,14 +50,18 @@ fn recordings() -> Vec<(&'static str, Recording, u64)> {
             "fifty clients on ten keys, with a coarse clock",
             Recording {
                 tick: 20,
-                ..crowd(lab)
+                ..many_clients(kv_lab_request)
             },
             50,
         ),
-        ("ten clients on one key", of(lab_key), 100),
+        (
+            "ten clients on one key",
+            with_requests(single_key_request),
+            100,
+        ),
         (
             "appends of fifty clients on one key",
-            crowd(lab_appends),
+            many_clients(append_request),
             200,
         ),
         (
@@ -57,7 +69,7 @@ fn recordings() -> Vec<(&'static str, Recording, u64)> {
             Recording {
                 clients: 20,
                 operations: 20_000,
-                ..of(hundred)
+                ..with_requests(read_write_request)
             },
             200,
         ),
@@ -65,44 +77,48 @@ fn recordings() -> Vec<(&'static str, Recording, u64)> {
 }
 
 /// Returns the average number of steps per operation.
-fn steps(report: &Report, operations: &[Operation]) -> u64 {
+fn steps_per_operation(report: &Report, operations: &[Operation]) -> u64 {
     report.steps / operations.len() as u64
 }
 
 #[test]
 fn linearizable_recordings_take_few_steps() {
-    for (name, recording, steps_max) in recordings() {
+    for (name, recording, max_steps) in recordings() {
         for seed in 0..3 {
-            let operations = recording.tell(seed);
+            let operations = recording.generate(seed);
             let report = check_operations(&operations);
-            let fine = matches!(report.verdict, Verdict::Linearizable { .. });
-            assert!(fine, "{name}, seed {seed}: {:?}", report.verdict);
-            let steps = steps(&report, &operations);
-            assert!(steps < steps_max, "{name}, seed {seed}: {steps} steps each");
+            let is_ok = matches!(report.verdict, Verdict::Linearizable { .. });
+            assert!(is_ok, "{name}, seed {seed}: {:?}", report.verdict);
+            let steps = steps_per_operation(&report, &operations);
+            assert!(steps < max_steps, "{name}, seed {seed}: {steps} steps each");
         }
     }
 }
 
 #[test]
 fn wrong_response_is_found_in_few_steps() {
-    type Plant = fn(&mut [Operation], &mut Random) -> Option<usize>;
-    let plants: [Plant; 2] = [plant_stale_read, plant_lost_append];
-    for (name, recording, steps_max) in recordings() {
+    type Injector = fn(&mut [Operation], &mut Random) -> Option<usize>;
+    let injectors: [Injector; 2] = [inject_stale_read, inject_lost_append];
+    for (name, recording, max_steps) in recordings() {
         let mut found = 0;
         for seed in 0..2 {
-            let mut operations = recording.tell(seed);
-            let plant = plants[usize::try_from(seed % 2).expect("it is 0 or 1")];
-            let Some(culprit) = plant(&mut operations, &mut Random::new(seed)) else {
+            let mut operations = recording.generate(seed);
+            let inject = injectors[usize::try_from(seed % 2).expect("index is 0 or 1")];
+            let Some(culprit) = inject(&mut operations, &mut Random::new(seed)) else {
                 continue;
             };
             let report = check_operations(&operations);
-            let steps = steps(&report, &operations);
+            let steps = steps_per_operation(&report, &operations);
             assert!(
-                steps < 10 * steps_max,
+                steps < 10 * max_steps,
                 "{name}, seed {seed}: {steps} steps each"
             );
-            let (blocked, longest) = blocked(&report).expect("one answer is wrong");
-            assert!(longest, "{name}, seed {seed}: another may be the first");
+            let (blocked, longest) =
+                blocked(&report).expect("the wrong response should be detected");
+            assert!(
+                longest,
+                "{name}, seed {seed}: prefix may not be the longest"
+            );
             // All operations that returned before the wrong one are correct.
             let end = |position: usize| operations[position].returned;
             assert!(
@@ -111,7 +127,7 @@ fn wrong_response_is_found_in_few_steps() {
             );
             found += 1;
         }
-        assert!(found >= 1, "{name}: nothing was planted");
+        assert!(found >= 1, "{name}: no error was injected");
     }
 }
 
@@ -123,18 +139,18 @@ fn register_with_timeouts_takes_few_steps() {
                 clients,
                 operations,
                 lost,
-                ask: register,
-                ..CALM
+                request: jepsen_register_request,
+                ..BASELINE
             };
-            let operations = recording.tell(seed);
+            let operations = recording.generate(seed);
             let report = check_operations(&operations);
             let Verdict::Linearizable { witness } = &report.verdict else {
                 panic!("{clients} clients, seed {seed}: {:?}", report.verdict);
             };
-            replay(&operations, &witness[0].order, |position| {
+            assert_valid_order(&operations, &witness[0].order, |position| {
                 operations[position].returned.is_some()
             });
-            let steps = steps(&report, &operations);
+            let steps = steps_per_operation(&report, &operations);
             assert!(
                 steps < 500,
                 "{clients} clients, seed {seed}: {steps} steps each"

@@ -16,81 +16,81 @@ pub(super) struct Recording {
     /// Resolution of the recorded clock, in units of simulated time.
     pub(super) tick: u64,
     /// Generates a key and an action from the client ID and the number of operations so far.
-    pub(super) ask: fn(&mut Random, usize, usize) -> (usize, Action),
+    pub(super) request: fn(&mut Random, usize, usize) -> (usize, Action),
 }
 
 /// A scheduled event. Operations are identified by their position.
 #[derive(Clone, Copy)]
-enum Next {
-    Ask { client: usize },
+enum Event {
+    Invoke { client: usize },
     Effect(usize),
-    Answer { position: usize, client: usize },
+    Return { position: usize, client: usize },
 }
 
-struct Telling<'a> {
+struct Generator<'a> {
     recording: &'a Recording,
     random: &'a mut Random,
-    agenda: BTreeMap<(u64, usize), Next>,
-    planned: usize,
-    told: Vec<Operation>,
+    queue: BTreeMap<(u64, usize), Event>,
+    next_seq: usize,
+    history: Vec<Operation>,
     keys: Vec<usize>,
-    held: BTreeMap<usize, Option<Vec<u8>>>,
+    current: BTreeMap<usize, Option<Vec<u8>>>,
 }
 
 impl Recording {
-    pub(super) fn tell(&self, seed: u64) -> Vec<Operation> {
+    pub(super) fn generate(&self, seed: u64) -> Vec<Operation> {
         let mut random = Random::new(seed);
-        let mut telling = Telling {
+        let mut generator = Generator {
             recording: self,
             random: &mut random,
-            agenda: BTreeMap::new(),
-            planned: 0,
-            told: Vec::new(),
+            queue: BTreeMap::new(),
+            next_seq: 0,
+            history: Vec::new(),
             keys: Vec::new(),
-            held: BTreeMap::new(),
+            current: BTreeMap::new(),
         };
         for client in 0..self.clients {
-            telling.plan(0, 5, Next::Ask { client });
+            generator.schedule(0, 5, Event::Invoke { client });
         }
-        while let Some(((now, _), next)) = telling.agenda.pop_first() {
-            telling.happen(now, next);
+        while let Some(((now, _), event)) = generator.queue.pop_first() {
+            generator.handle_event(now, event);
         }
-        telling.told
+        generator.history
     }
 }
 
-impl Telling<'_> {
+impl Generator<'_> {
     /// Schedules an event after a random delay of at most `within`.
-    fn plan(&mut self, now: u64, within: usize, next: Next) -> u64 {
+    fn schedule(&mut self, now: u64, within: usize, event: Event) -> u64 {
         let at = now + 1 + self.random.below(within) as u64;
-        self.planned += 1;
-        self.agenda.insert((at, self.planned), next);
+        self.next_seq += 1;
+        self.queue.insert((at, self.next_seq), event);
         at
     }
 
-    fn happen(&mut self, now: u64, next: Next) {
-        match next {
-            Next::Ask { client } => self.ask(now, client),
-            Next::Effect(position) => {
-                let held = self.held.entry(self.keys[position]).or_default();
-                apply(&mut self.told[position], held);
+    fn handle_event(&mut self, now: u64, event: Event) {
+        match event {
+            Event::Invoke { client } => self.invoke(now, client),
+            Event::Effect(position) => {
+                let current = self.current.entry(self.keys[position]).or_default();
+                apply(&mut self.history[position], current);
             }
-            Next::Answer { position, client } => {
-                self.told[position].returned = Some(now / self.recording.tick);
-                self.plan(now, 5, Next::Ask { client });
+            Event::Return { position, client } => {
+                self.history[position].returned = Some(now / self.recording.tick);
+                self.schedule(now, 5, Event::Invoke { client });
             }
         }
     }
 
-    fn ask(&mut self, now: u64, client: usize) {
-        if self.told.len() == self.recording.operations {
+    fn invoke(&mut self, now: u64, client: usize) {
+        if self.history.len() == self.recording.operations {
             return;
         }
-        let position = self.told.len();
-        let asked = self.keys.len();
-        let (key, action) = (self.recording.ask)(self.random, client, asked);
+        let position = self.history.len();
+        let count = self.keys.len();
+        let (key, action) = (self.recording.request)(self.random, client, count);
         self.keys.push(key);
-        self.told.push(Operation {
+        self.history.push(Operation {
             client: client as u64,
             key: format!("{key}").into_bytes(),
             action,
@@ -99,24 +99,24 @@ impl Telling<'_> {
         });
         if self.random.percent(self.recording.lost) {
             if self.random.percent(50) {
-                self.plan(now, 1_000, Next::Effect(position));
+                self.schedule(now, 1_000, Event::Effect(position));
             }
             // As in Jepsen, a new client replaces one whose operation has an unknown outcome.
             let client = client + self.recording.clients;
-            self.plan(now + 100, 5, Next::Ask { client });
+            self.schedule(now + 100, 5, Event::Invoke { client });
             return;
         }
         let stalls = self.random.percent(self.recording.stalled);
         let within = if stalls { 400 } else { 20 };
-        let effect = self.plan(now, within, Next::Effect(position));
-        self.plan(effect, within, Next::Answer { position, client });
+        let effect = self.schedule(now, within, Event::Effect(position));
+        self.schedule(effect, within, Event::Return { position, client });
     }
 }
 
 /// Mimics the 6.824 key-value lab tests: unique appends, reads and occasional puts. Keys start
 /// empty.
-pub(super) fn lab(random: &mut Random, client: usize, asked: usize) -> (usize, Action) {
-    let value = format!("x {client} {asked} y").into_bytes();
+pub(super) fn kv_lab_request(random: &mut Random, client: usize, count: usize) -> (usize, Action) {
+    let value = format!("x {client} {count} y").into_bytes();
     let action = match random.below(20) {
         0 => Action::Put { value },
         1..10 => Action::Append { value },
@@ -125,14 +125,18 @@ pub(super) fn lab(random: &mut Random, client: usize, asked: usize) -> (usize, A
     (random.below(10), action)
 }
 
-/// Like `lab`, on one key.
-pub(super) fn lab_key(random: &mut Random, client: usize, asked: usize) -> (usize, Action) {
-    (0, lab(random, client, asked).1)
+/// Like `kv_lab_request`, on one key.
+pub(super) fn single_key_request(
+    random: &mut Random,
+    client: usize,
+    count: usize,
+) -> (usize, Action) {
+    (0, kv_lab_request(random, client, count).1)
 }
 
-/// Like `lab_key`, without puts.
-pub(super) fn lab_appends(random: &mut Random, client: usize, asked: usize) -> (usize, Action) {
-    let value = format!("x {client} {asked} y").into_bytes();
+/// Like `single_key_request`, without puts.
+pub(super) fn append_request(random: &mut Random, client: usize, count: usize) -> (usize, Action) {
+    let value = format!("x {client} {count} y").into_bytes();
     let action = match random.below(2) {
         0 => Action::Append { value },
         _ => Action::Get { value: None },
@@ -141,7 +145,7 @@ pub(super) fn lab_appends(random: &mut Random, client: usize, asked: usize) -> (
 }
 
 /// Like Jepsen's test of a register: reads, writes and compare-and-sets of five values.
-pub(super) fn register(random: &mut Random, _: usize, _: usize) -> (usize, Action) {
+pub(super) fn jepsen_register_request(random: &mut Random, _: usize, _: usize) -> (usize, Action) {
     let mut value = || random.below(5).to_string().into_bytes();
     let (expected, value) = (Some(value()), value());
     let action = match random.below(3) {
@@ -157,7 +161,7 @@ pub(super) fn register(random: &mut Random, _: usize, _: usize) -> (usize, Actio
 }
 
 /// Reads and writes of a hundred values.
-pub(super) fn hundred(random: &mut Random, _: usize, _: usize) -> (usize, Action) {
+pub(super) fn read_write_request(random: &mut Random, _: usize, _: usize) -> (usize, Action) {
     let value = random.below(100).to_string().into_bytes();
     let action = match random.below(2) {
         0 => Action::Get { value: None },
@@ -168,7 +172,10 @@ pub(super) fn hundred(random: &mut Random, _: usize, _: usize) -> (usize, Action
 
 /// Replaces the response of a get in the second half with a provably stale one. Returns the get's
 /// position, or `None` if no candidate was found.
-pub(super) fn plant_stale_read(operations: &mut [Operation], random: &mut Random) -> Option<usize> {
+pub(super) fn inject_stale_read(
+    operations: &mut [Operation],
+    random: &mut Random,
+) -> Option<usize> {
     let reads: Vec<usize> = (0..operations.len())
         .filter(|&position| {
             let Operation {
@@ -180,7 +187,7 @@ pub(super) fn plant_stale_read(operations: &mut [Operation], random: &mut Random
     for _ in 0..1_000 {
         let new = reads[reads.len() / 2 + random.below(reads.len() / 2)];
         let old = reads[random.below(reads.len())];
-        if is_over(operations, old, new) {
+        if is_overwritten(operations, old, new) {
             operations[new].action = operations[old].action.clone();
             return Some(new);
         }
@@ -190,18 +197,18 @@ pub(super) fn plant_stale_read(operations: &mut [Operation], random: &mut Random
 
 /// Whether the value read by `old` was definitely overwritten before `new` was invoked, by a write
 /// that follows both `old` and every put of that value.
-fn is_over(operations: &[Operation], old: usize, new: usize) -> bool {
+fn is_overwritten(operations: &[Operation], old: usize, new: usize) -> bool {
     let (old, new) = (&operations[old], &operations[new]);
     let Action::Get { value: Some(value) } = &old.action else {
         return false;
     };
-    let puts_it = |operation: &&Operation| {
+    let puts_value = |operation: &&Operation| {
         operation.key == old.key
             && matches!(&operation.action, Action::Put { value: other } if other == value)
     };
     let ends = operations
         .iter()
-        .filter(puts_it)
+        .filter(puts_value)
         .map(|put| put.returned.unwrap_or(u64::MAX));
     let end = ends.chain(old.returned).max().unwrap_or(u64::MAX);
     old.key == new.key
@@ -215,13 +222,13 @@ fn is_over(operations: &[Operation], old: usize, new: usize) -> bool {
                     &operation.action,
                     Action::Put { .. } | Action::Append { .. }
                 )
-                && !puts_it(&operation)
+                && !puts_value(&operation)
         })
 }
 
 /// Removes one append from the response of a get in the second half, keeping a later append.
 /// Returns the get's position, or `None` if no candidate was found.
-pub(super) fn plant_lost_append(
+pub(super) fn inject_lost_append(
     operations: &mut [Operation],
     random: &mut Random,
 ) -> Option<usize> {
@@ -245,7 +252,7 @@ pub(super) fn plant_lost_append(
             operations
                 .iter()
                 .find(appends)
-                .expect("somebody appended it")
+                .expect("the piece should come from an append")
         };
         let came_first = |returned| returned < time(rest).invoked;
         if time(lost).returned.is_some_and(came_first) {

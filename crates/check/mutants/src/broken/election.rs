@@ -6,17 +6,17 @@ use types::id::PeerId;
 use types::raft::{HardState, LogPosition, MessageKind, Term, VoteVerdict};
 
 /// An old leader never steps down, and a candidate of a higher term never follows.
-pub(super) fn stale_requests_unanswered(_kind: MessageKind) -> bool {
+pub(super) fn ignore_stale_requests(_kind: MessageKind) -> bool {
     false
 }
 
 /// A candidate that steps down votes a second time in the same term.
-pub(super) fn vote_cleared_in_the_same_term(_own: HardState, _term: Term) -> Option<PeerId> {
+pub(super) fn clear_vote_in_same_term(_own: HardState, _term: Term) -> Option<PeerId> {
     None
 }
 
 /// A learner or a removed peer campaigns, raising the term and deposing the leader.
-pub(super) fn outsiders_campaign(check: &CampaignCheck) -> bool {
+pub(super) fn allow_non_voter_campaign(check: &CampaignCheck) -> bool {
     may_campaign(&CampaignCheck {
         is_voter: true,
         ..*check
@@ -24,7 +24,7 @@ pub(super) fn outsiders_campaign(check: &CampaignCheck) -> bool {
 }
 
 /// A candidate counts votes against a stale membership.
-pub(super) fn campaigns_with_a_change_unapplied(check: &CampaignCheck) -> bool {
+pub(super) fn campaign_with_unapplied_change(check: &CampaignCheck) -> bool {
     may_campaign(&CampaignCheck {
         has_unapplied_change: false,
         ..*check
@@ -32,7 +32,7 @@ pub(super) fn campaigns_with_a_change_unapplied(check: &CampaignCheck) -> bool {
 }
 
 /// A voter grants every vote request in a term, so two leaders can be elected.
-pub(super) fn votes_for_everybody(request: &VoteRequest) -> VoteVerdict {
+pub(super) fn grant_multiple_votes(request: &VoteRequest) -> VoteVerdict {
     decide_vote(&VoteRequest {
         vote: None,
         leader: None,
@@ -41,7 +41,7 @@ pub(super) fn votes_for_everybody(request: &VoteRequest) -> VoteVerdict {
 }
 
 /// A candidate without the committed entries wins and overwrites them.
-pub(super) fn logs_not_compared(request: &VoteRequest) -> VoteVerdict {
+pub(super) fn skip_log_comparison(request: &VoteRequest) -> VoteVerdict {
     decide_vote(&VoteRequest {
         candidate_last: request.own_last,
         ..*request
@@ -49,7 +49,7 @@ pub(super) fn logs_not_compared(request: &VoteRequest) -> VoteVerdict {
 }
 
 /// A longer log from an older term beats a shorter one that holds the committed entries.
-pub(super) fn longer_log_wins(request: &VoteRequest) -> VoteVerdict {
+pub(super) fn compare_log_length_only(request: &VoteRequest) -> VoteVerdict {
     let same_term = |last: LogPosition| LogPosition {
         term: Term::ZERO,
         ..last
@@ -62,7 +62,7 @@ pub(super) fn longer_log_wins(request: &VoteRequest) -> VoteVerdict {
 }
 
 /// Voters reject a candidate whose log equals their own, so no leader is elected.
-pub(super) fn equal_log_loses(request: &VoteRequest) -> VoteVerdict {
+pub(super) fn reject_equal_log(request: &VoteRequest) -> VoteVerdict {
     if request.candidate_last == request.own_last {
         VoteVerdict::LogBehind
     } else {
@@ -71,12 +71,12 @@ pub(super) fn equal_log_loses(request: &VoteRequest) -> VoteVerdict {
 }
 
 /// A candidate that cannot win keeps the others from starting an election.
-pub(super) fn every_request_resets_the_timer(_verdict: VoteVerdict) -> bool {
+pub(super) fn reset_timer_on_any_request(_verdict: VoteVerdict) -> bool {
     true
 }
 
 /// Half of the voters elect one leader, the other half another.
-pub(super) fn half_is_a_majority(voters: usize, yes: usize, no: usize) -> VoteResult {
+pub(super) fn elect_with_half(voters: usize, yes: usize, no: usize) -> VoteResult {
     if 2 * yes >= voters {
         VoteResult::Won
     } else {
@@ -85,7 +85,7 @@ pub(super) fn half_is_a_majority(voters: usize, yes: usize, no: usize) -> VoteRe
 }
 
 /// The first response decides the election, so a term can have two leaders.
-pub(super) fn more_yes_than_no_wins(voters: usize, yes: usize, no: usize) -> VoteResult {
+pub(super) fn elect_with_plurality(voters: usize, yes: usize, no: usize) -> VoteResult {
     if yes > no {
         VoteResult::Won
     } else {
@@ -94,12 +94,12 @@ pub(super) fn more_yes_than_no_wins(voters: usize, yes: usize, no: usize) -> Vot
 }
 
 /// Votes from an older term count toward the current election.
-pub(super) fn old_votes_count(_given: Term, _own: Term) -> bool {
+pub(super) fn count_stale_votes(_given: Term, _own: Term) -> bool {
     true
 }
 
 /// In a joint configuration, the incoming voters elect a leader without the outgoing ones.
-pub(super) fn one_half_of_a_joint_group_elects(
+pub(super) fn elect_without_outgoing_voters(
     incoming: VoteResult,
     _outgoing: VoteResult,
 ) -> VoteResult {
@@ -107,9 +107,6 @@ pub(super) fn one_half_of_a_joint_group_elects(
 }
 
 /// A candidate counts its own vote before persisting it, and can lose the vote in a crash.
-pub(super) fn own_vote_counts_before_it_is_durable(
-    _current: HardState,
-    _durable: HardState,
-) -> bool {
+pub(super) fn count_unpersisted_own_vote(_current: HardState, _durable: HardState) -> bool {
     true
 }

@@ -1,24 +1,24 @@
 //! Injected bugs in log replication, commit, snapshots and leadership transfer.
 
 use raft::rules::{
-    CommitCheck, CommitVerdict, PrevCheck, PrevVerdict, Refusal, RepairCheck, SnapshotCheck,
+    CommitCheck, CommitVerdict, PrevCheck, PrevVerdict, Rejection, RepairCheck, SnapshotCheck,
     SnapshotVerdict, Splice, SpliceCheck, leader_commit, splice,
 };
 use types::raft::{LogIndex, Term};
 use types::sort;
 
 /// A new leader tries to send entries from before the start of the log.
-pub(super) fn next_starts_at_zero(_last: LogIndex) -> LogIndex {
+pub(super) fn start_next_index_at_zero(_last: LogIndex) -> LogIndex {
     LogIndex::ZERO
 }
 
 /// A deposed leader sends its entries in the new term, and followers overwrite the new leader's.
-pub(super) fn deposed_leader_sends(_led: Term, _own: Term) -> bool {
+pub(super) fn send_after_step_down(_led: Term, _own: Term) -> bool {
     true
 }
 
 /// A follower appends entries after a gap or after conflicting entries.
-pub(super) fn prev_not_checked(check: &PrevCheck) -> PrevVerdict {
+pub(super) fn skip_prev_term_check(check: &PrevCheck) -> PrevVerdict {
     match check.own_term {
         Some(_) => PrevVerdict::Matches,
         None => raft::rules::check_prev(check),
@@ -26,7 +26,7 @@ pub(super) fn prev_not_checked(check: &PrevCheck) -> PrevVerdict {
 }
 
 /// A follower keeps entries that conflict with the leader's and acknowledges them.
-pub(super) fn conflicts_kept(check: &SpliceCheck) -> Splice {
+pub(super) fn keep_conflicting_entries(check: &SpliceCheck) -> Splice {
     match splice(check) {
         Splice::Replace { .. } => Splice::Keep,
         kept => kept,
@@ -34,7 +34,7 @@ pub(super) fn conflicts_kept(check: &SpliceCheck) -> Splice {
 }
 
 /// A delayed, shorter append truncates acknowledged entries.
-pub(super) fn truncates_always(check: &SpliceCheck) -> Splice {
+pub(super) fn always_truncate(check: &SpliceCheck) -> Splice {
     if check.first <= check.own_last {
         Splice::Replace { from: check.first }
     } else {
@@ -43,12 +43,12 @@ pub(super) fn truncates_always(check: &SpliceCheck) -> Splice {
 }
 
 /// A follower acknowledges stale entries that the leader does not have.
-pub(super) fn acknowledges_its_last_index(_message_end: LogIndex, last: LogIndex) -> LogIndex {
+pub(super) fn ack_last_index(_message_end: LogIndex, last: LogIndex) -> LogIndex {
     last
 }
 
 /// A follower commits entries that were never compared with the leader's log.
-pub(super) fn commits_to_its_last_index(
+pub(super) fn commit_to_last_index(
     leader_commit: LogIndex,
     _message_end: LogIndex,
     last: LogIndex,
@@ -57,12 +57,12 @@ pub(super) fn commits_to_its_last_index(
 }
 
 /// A follower that is too far behind never catches up.
-pub(super) fn snapshot_ignored(_check: &SnapshotCheck) -> SnapshotVerdict {
+pub(super) fn ignore_snapshot(_check: &SnapshotCheck) -> SnapshotVerdict {
     SnapshotVerdict::Stale
 }
 
 /// A snapshot raises the commit index, but conflicting old entries stay in the log.
-pub(super) fn snapshot_keeps_the_old_log(check: &SnapshotCheck) -> SnapshotVerdict {
+pub(super) fn keep_log_on_snapshot(check: &SnapshotCheck) -> SnapshotVerdict {
     match raft::rules::decide_snapshot(check) {
         SnapshotVerdict::Restore if check.own_term.is_some() => SnapshotVerdict::FastForward,
         verdict => verdict,
@@ -70,38 +70,35 @@ pub(super) fn snapshot_keeps_the_old_log(check: &SnapshotCheck) -> SnapshotVerdi
 }
 
 /// A delayed snapshot deletes entries that were acknowledged after it was created.
-pub(super) fn snapshot_always_taken(_check: &SnapshotCheck) -> SnapshotVerdict {
+pub(super) fn always_restore_snapshot(_check: &SnapshotCheck) -> SnapshotVerdict {
     SnapshotVerdict::Restore
 }
 
 /// A leader retries the same rejected append forever.
-pub(super) fn refusal_goes_nowhere(refusal: &Refusal) -> LogIndex {
+pub(super) fn retry_rejected_index(refusal: &Rejection) -> LogIndex {
     refusal.refused.next()
 }
 
 /// After a delayed rejection, a leader resends entries that the follower already has.
-pub(super) fn refusal_goes_below_the_match(_refusal: &Refusal) -> LogIndex {
+pub(super) fn back_off_below_match_index(_refusal: &Rejection) -> LogIndex {
     LogIndex::ZERO
 }
 
 /// An entry is committed once half of the voters have it, which is not a majority.
-pub(super) fn half_commits(matched: &mut [LogIndex]) -> LogIndex {
+pub(super) fn commit_with_half(matched: &mut [LogIndex]) -> LogIndex {
     sort::by(matched, |a, b| b.cmp(a));
     let half = (matched.len() / 2).max(1);
     matched.get(half - 1).copied().unwrap_or_default()
 }
 
 /// In a joint configuration, the incoming voters commit without the outgoing ones.
-pub(super) fn one_half_of_a_joint_group_commits(
-    incoming: LogIndex,
-    _outgoing: LogIndex,
-) -> LogIndex {
+pub(super) fn commit_without_outgoing_voters(incoming: LogIndex, _outgoing: LogIndex) -> LogIndex {
     incoming
 }
 
 /// An entry from an earlier term is committed by counting replicas and later lost (paper, figure
 /// 8).
-pub(super) fn old_terms_are_counted(check: &CommitCheck) -> CommitVerdict {
+pub(super) fn commit_old_term_entries(check: &CommitCheck) -> CommitVerdict {
     leader_commit(&CommitCheck {
         reached_term: check.reached_term.map(|_| check.term),
         ..*check
@@ -109,21 +106,21 @@ pub(super) fn old_terms_are_counted(check: &CommitCheck) -> CommitVerdict {
 }
 
 /// A leader replicates and never commits.
-pub(super) fn nothing_commits(_check: &CommitCheck) -> CommitVerdict {
+pub(super) fn never_commit(_check: &CommitCheck) -> CommitVerdict {
     CommitVerdict::Unchanged
 }
 
 /// A heartbeat makes a follower commit entries that conflict with the leader's.
-pub(super) fn heartbeat_tells_the_raw_commit(_matched: LogIndex, commit: LogIndex) -> LogIndex {
+pub(super) fn send_unclamped_commit_index(_matched: LogIndex, commit: LogIndex) -> LogIndex {
     commit
 }
 
 /// A follower that missed the last commit index stays behind until the next write.
-pub(super) fn lost_news_not_repaired(_check: &RepairCheck) -> bool {
+pub(super) fn never_resend_commit_index(_check: &RepairCheck) -> bool {
     false
 }
 
 /// A leadership transfer to an unresponsive peer blocks all writes.
-pub(super) fn transfer_never_ends(_timeout_passed: bool) -> bool {
+pub(super) fn never_abort_transfer(_timeout_passed: bool) -> bool {
     false
 }

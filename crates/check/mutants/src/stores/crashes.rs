@@ -10,7 +10,7 @@ fn offset(index: LogIndex, base: LogIndex) -> u64 {
 }
 
 /// A delayed append whose `prev` is already compacted causes an out-of-bounds log access.
-pub(super) static INDEXES_BEHIND_ITS_LOG: Rules = Rules {
+pub(super) static INDEX_INTO_COMPACTED_LOG: Rules = Rules {
     check_prev: |check| {
         offset(check.prev.index, check.truncated);
         rules::check_prev(check)
@@ -19,7 +19,7 @@ pub(super) static INDEXES_BEHIND_ITS_LOG: Rules = Rules {
 };
 
 /// A `prev` just before the first entry produces a negative offset.
-pub(super) static SUBTRACTS_BELOW_ITS_BASE: Rules = Rules {
+pub(super) static PREV_OFFSET_UNDERFLOW: Rules = Rules {
     check_prev: |check| {
         offset(check.prev.index, check.truncated.next());
         rules::check_prev(check)
@@ -37,16 +37,16 @@ pub(super) static MISSING_TERM_IS_FATAL: Rules = Rules {
 };
 
 /// A restarted peer starts with an empty membership instead of loading it from disk.
-pub(super) static MEMBERS_NOT_READ: Rules = Rules {
+pub(super) static MEMBERSHIP_NOT_LOADED: Rules = Rules {
     members_at_start: |_, _| ConfState::default(),
     ..CORRECT
 };
 
 /// A rejection by a follower with an empty log produces a negative offset.
-pub(super) static NEXT_BELOW_ITS_BASE: Rules = Rules {
-    next_after_refusal: |refusal| {
-        offset(refusal.agreeable, refusal.matched.next());
-        rules::next_after_refusal(refusal)
+pub(super) static NEXT_OFFSET_UNDERFLOW: Rules = Rules {
+    next_after_rejection: |refusal| {
+        offset(refusal.possible_match, refusal.matched.next());
+        rules::next_after_rejection(refusal)
     },
     ..CORRECT
 };

@@ -28,18 +28,18 @@ use types::{
     time::VirtualTime,
 };
 
-use harness::{CrashPlan, CrashPoint, Loop, Observer, R1, R2, StoreEvent, b, config};
+use harness::{CrashPlan, CrashPoint, Observer, R1, R2, StoreEvent, TestEnv, b, config};
 use support::on_two_threads;
 
-/// The region created by the "split in halves" step.
+/// The region created by the "split in half" step.
 const R3: RegionId = RegionId::new(3);
 /// Number of script commands to run after the one that crashes.
-const AFTERMATH: usize = 2;
+const COMMANDS_AFTER_CRASH: usize = 2;
 
 /// The only command without a disk write.
-const FORGETS: &str = "a follower forgets its leader";
+const FORGET_LEADER_STEP: &str = "forget leader";
 
-const fn on(id: u64, store: u64) -> PeerMeta {
+const fn peer_on_store(id: u64, store: u64) -> PeerMeta {
     PeerMeta {
         id: PeerId::new(id),
         store: StoreId::new(store),
@@ -49,9 +49,9 @@ const fn on(id: u64, store: u64) -> PeerMeta {
 /// A step of the script.
 enum ScriptStep {
     /// A command for the leader of a region.
-    Ask(RegionId, AdminCommand),
+    ToLeader(RegionId, AdminCommand),
     /// A command for the first follower of a region.
-    AskFollower(RegionId, AdminCommand),
+    ToFollower(RegionId, AdminCommand),
     /// Changes a setting on every store.
     Set(fn(&mut StoreOptions)),
     /// Changes a setting and then writes, since some settings take effect only when the log grows.
@@ -70,23 +70,33 @@ static SCRIPTS: [Script; 2] = [
         options: |options| options,
         steps: || {
             let step = AdminCommand::Step;
-            let ask = ScriptStep::Ask;
+            let to_leader = ScriptStep::ToLeader;
             vec![
                 (
-                    "compaction by hand",
-                    ask(R1, AdminCommand::CompactLog { keep: 1 }),
+                    "manual compaction",
+                    to_leader(R1, AdminCommand::CompactLog { keep: 1 }),
                 ),
                 (
-                    "a learner joins",
-                    ask(R1, step(OperatorStep::AddLearner { peer: on(7, 4) })),
+                    "add learner",
+                    to_leader(
+                        R1,
+                        step(OperatorStep::AddLearner {
+                            peer: peer_on_store(7, 4),
+                        }),
+                    ),
                 ),
                 (
-                    "a learner gets a vote",
-                    ask(R1, step(OperatorStep::PromoteLearner { peer: on(7, 4) })),
+                    "promote learner",
+                    to_leader(
+                        R1,
+                        step(OperatorStep::PromoteLearner {
+                            peer: peer_on_store(7, 4),
+                        }),
+                    ),
                 ),
                 (
                     "split at a key",
-                    ask(
+                    to_leader(
                         R1,
                         AdminCommand::Split {
                             key: b("k5"),
@@ -96,27 +106,43 @@ static SCRIPTS: [Script; 2] = [
                     ),
                 ),
                 (
-                    "a peer leaves",
-                    ask(R2, step(OperatorStep::RemovePeer { peer: on(14, 4) })),
+                    "remove peer",
+                    to_leader(
+                        R2,
+                        step(OperatorStep::RemovePeer {
+                            peer: peer_on_store(14, 4),
+                        }),
+                    ),
                 ),
                 (
-                    "a peer joins",
-                    ask(R2, step(OperatorStep::AddPeer { peer: on(21, 4) })),
+                    "add peer",
+                    to_leader(
+                        R2,
+                        step(OperatorStep::AddPeer {
+                            peer: peer_on_store(21, 4),
+                        }),
+                    ),
                 ),
                 (
-                    "several peers change at once",
-                    ask(
+                    "joint membership change",
+                    to_leader(
                         R2,
                         AdminCommand::ChangeJointly(vec![
-                            OperatorStep::RemovePeer { peer: on(21, 4) },
-                            OperatorStep::RemovePeer { peer: on(13, 3) },
-                            OperatorStep::AddPeer { peer: on(22, 5) },
+                            OperatorStep::RemovePeer {
+                                peer: peer_on_store(21, 4),
+                            },
+                            OperatorStep::RemovePeer {
+                                peer: peer_on_store(13, 3),
+                            },
+                            OperatorStep::AddPeer {
+                                peer: peer_on_store(22, 5),
+                            },
                         ]),
                     ),
                 ),
                 (
-                    "a snapshot is forced",
-                    ask(
+                    "force snapshot",
+                    to_leader(
                         R2,
                         AdminCommand::SendSnapshot {
                             to: PeerId::new(22),
@@ -124,8 +150,8 @@ static SCRIPTS: [Script; 2] = [
                     ),
                 ),
                 (
-                    "transfer of the lead",
-                    ask(
+                    "transfer leader",
+                    to_leader(
                         R2,
                         AdminCommand::TransferLeader {
                             to: PeerId::new(12),
@@ -134,15 +160,15 @@ static SCRIPTS: [Script; 2] = [
                 ),
                 (
                     "a follower campaigns",
-                    ScriptStep::AskFollower(R1, AdminCommand::Campaign),
+                    ScriptStep::ToFollower(R1, AdminCommand::Campaign),
                 ),
                 (
-                    FORGETS,
-                    ScriptStep::AskFollower(R1, AdminCommand::ForgetLeader),
+                    FORGET_LEADER_STEP,
+                    ScriptStep::ToFollower(R1, AdminCommand::ForgetLeader),
                 ),
                 (
-                    "split in halves",
-                    ask(R1, step(OperatorStep::Split { key: None })),
+                    "split in half",
+                    to_leader(R1, step(OperatorStep::Split { key: None })),
                 ),
                 (
                     "compaction by count",
@@ -163,17 +189,17 @@ static SCRIPTS: [Script; 2] = [
     },
 ];
 
-/// Returns an observer that checks the invariants on every event. `what` labels failures.
-fn check_invariants(what: String) -> Observer {
+/// Returns an observer that checks the invariants on every event. `label` labels failures.
+fn check_invariants(label: String) -> Observer {
     let voters = (1..=3).map(PeerId::new).collect();
     let mut checker = Checker::new();
     checker.begin();
-    checker.bootstrap(R1, &ConfState::of_voters(voters));
+    checker.bootstrap(R1, &ConfState::from_voters(voters));
     Box::new(move |now, event, store, store_event| {
         let at = VirtualTime::new(now.get());
         let mut observe = |observation: Observation<'_>| {
             if let Err(violation) = checker.observe(Moment { at, event }, store, observation) {
-                panic!("{what}: {violation}");
+                panic!("{label}: {violation}");
             }
         };
         match store_event {
@@ -199,7 +225,7 @@ fn check_invariants(what: String) -> Observer {
 }
 
 /// Builds a batch that writes the same key and value to two column families.
-fn in_two_families(key: &str, value: &str) -> Command {
+fn two_cf_batch(key: &str, value: &str) -> Command {
     let put = |cf| Change {
         cf,
         key: b(key),
@@ -218,8 +244,8 @@ struct Writes {
 }
 
 struct Run {
-    all: Loop,
-    what: String,
+    cluster: TestEnv,
+    label: String,
     acknowledged: BTreeMap<String, String>,
     seq: u64,
 }
@@ -231,26 +257,26 @@ impl Run {
             snapshot_chunk_bytes: 150,
             ..config(1, 1, 1).options
         };
-        let what = match plan {
+        let label = match plan {
             Some(CrashPlan { nth, point }) => format!("write {nth}, {point:?}"),
             None => "no crash".to_owned(),
         };
-        let observer = check_invariants(what.clone());
-        let mut all = Loop::with_observer(5, 3, (script.options)(options), Some(observer));
-        all.crash = plan;
+        let observer = check_invariants(label.clone());
+        let mut cluster = TestEnv::with_observer(5, 3, (script.options)(options), Some(observer));
+        cluster.crash = plan;
         Self {
-            all,
-            what,
+            cluster,
+            label,
             acknowledged: BTreeMap::new(),
             seq: 0,
         }
     }
 
     /// Returns the leader's store and the region that contains `key`.
-    fn region_of(&self, key: &str) -> Option<(u64, Region)> {
+    fn locate(&self, key: &str) -> Option<(u64, Region)> {
         [R1, R2, R3].into_iter().find_map(|region| {
-            let leader = self.all.leader_of(region)?;
-            let view = self.all.nodes[leader as usize - 1].peer(region)?;
+            let leader = self.cluster.leader_of(region)?;
+            let view = self.cluster.nodes[leader as usize - 1].peer(region)?;
             let holds = view.region.contains(key.as_bytes());
             holds.then_some((leader, view.region))
         })
@@ -259,7 +285,7 @@ impl Run {
     /// Retries a write until it is acknowledged.
     fn write(&mut self, key: &str) {
         for _ in 0..30 {
-            if let Some((leader, region)) = self.region_of(key) {
+            if let Some((leader, region)) = self.locate(key) {
                 self.seq += 1;
                 let value = self.seq.to_string();
                 let id = RequestId {
@@ -270,13 +296,13 @@ impl Run {
                     id,
                     region: region.id,
                     epoch: region.epoch,
-                    command: in_two_families(key, &value),
+                    command: two_cf_batch(key, &value),
                     session: None,
                 };
-                self.all.deliver(leader, Input::Request(request));
-                self.all.run_ms(100);
-                self.assert_whole();
-                let answers = self.all.answers(id);
+                self.cluster.deliver(leader, Input::Request(request));
+                self.cluster.run_ms(100);
+                self.assert_batches_atomic();
+                let answers = self.cluster.replies_to(id);
                 if answers
                     .iter()
                     .any(|reply| reply.result == Ok(CommandResult::Batch))
@@ -285,27 +311,27 @@ impl Run {
                     return;
                 }
             }
-            self.all.run_ms(200);
+            self.cluster.run_ms(200);
         }
-        panic!("{}: {key} is never written", self.what);
+        panic!("{}: failed to write {key}", self.label);
     }
 
-    fn ask(&mut self, region: RegionId, command: AdminCommand, follows: bool) {
-        let leader = self.all.elect_in(region);
-        let view = self.all.nodes[leader as usize - 1].peer(region);
+    fn send_admin(&mut self, region: RegionId, command: AdminCommand, to_follower: bool) {
+        let leader = self.cluster.elect_in(region);
+        let view = self.cluster.nodes[leader as usize - 1].peer(region);
         let peers = view.map(|view| view.region.peers).unwrap_or_default();
         let others = peers.iter().map(|peer| peer.store.get());
         let other = others.filter(|store| *store != leader).min();
-        let to = if follows { other } else { Some(leader) };
+        let to = if to_follower { other } else { Some(leader) };
         let request = AdminRequest { region, command };
-        self.all
-            .deliver(to.expect("a region of several"), Input::Admin(request));
-        self.give_split_ids();
+        self.cluster
+            .deliver(to.expect("region has no follower"), Input::Admin(request));
+        self.allocate_split_ids();
     }
 
     /// Stands in for the scheduler by answering requests for split IDs.
-    fn give_split_ids(&mut self) {
-        for (store, message) in std::mem::take(&mut self.all.to_scheduler) {
+    fn allocate_split_ids(&mut self) {
+        for (store, message) in std::mem::take(&mut self.cluster.to_scheduler) {
             if let ToScheduler::AskSplit { region, key } = message {
                 let ids = 31..31 + region.peers.len() as u64;
                 let answer = FromScheduler::SplitIds {
@@ -315,179 +341,196 @@ impl Run {
                     new_region: R3,
                     new_peers: ids.map(PeerId::new).collect(),
                 };
-                self.all.deliver(store.get(), Input::FromScheduler(answer));
+                self.cluster
+                    .deliver(store.get(), Input::FromScheduler(answer));
             }
         }
     }
 
     fn set(&mut self, change: fn(&mut StoreOptions)) {
-        change(&mut self.all.options);
+        change(&mut self.cluster.options);
         for n in 1..=5 {
-            let options = self.all.options;
-            self.all.deliver(n, Input::Options(options));
+            let options = self.cluster.options;
+            self.cluster.deliver(n, Input::Options(options));
         }
     }
 
-    fn carry_out(&mut self, step: ScriptStep) {
+    fn run_step(&mut self, step: ScriptStep) {
         match step {
-            ScriptStep::Ask(region, command) => self.ask(region, command, false),
-            ScriptStep::AskFollower(region, command) => self.ask(region, command, true),
+            ScriptStep::ToLeader(region, command) => self.send_admin(region, command, false),
+            ScriptStep::ToFollower(region, command) => self.send_admin(region, command, true),
             ScriptStep::Set(change) => self.set(change),
             ScriptStep::SetAndWrite(change) => {
                 self.set(change);
                 self.write("k2");
             }
         }
-        self.all.run_ms(600);
+        self.cluster.run_ms(600);
     }
 
     /// Returns the writes after the first `done`.
     fn writes_since(&self, done: u64) -> Writes {
         let first = done + 1;
-        let with_messages = self.all.writes_with_messages.range(first..).count() as u64;
+        let with_messages = self.cluster.writes_with_messages.range(first..).count() as u64;
         Writes {
-            numbers: (first..=self.all.writes_done).collect(),
+            numbers: (first..=self.cluster.writes_done).collect(),
             with_messages,
         }
     }
 
-    /// Runs the script, stopping [`AFTERMATH`] commands after a crash. Returns the disk writes
-    /// caused by each command and by clients.
-    fn play(&mut self, script: &Script) -> Vec<(&'static str, Writes)> {
+    /// Runs the script, stopping [`COMMANDS_AFTER_CRASH`] commands after a crash. Returns the disk
+    /// writes caused by each command and by clients.
+    fn run_script(&mut self, script: &Script) -> Vec<(&'static str, Writes)> {
         for key in ["k1", "k4", "k5", "k9"] {
             self.write(key);
         }
-        let is_to_crash = self.all.crash.is_some();
-        let mut left = AFTERMATH;
+        let has_crash_plan = self.cluster.crash.is_some();
+        let mut left = COMMANDS_AFTER_CRASH;
         let mut writes = Vec::new();
-        let mut of_clients = Writes::default();
+        let mut client_writes = Writes::default();
         for (name, step) in (script.steps)() {
-            if is_to_crash && self.all.crash.is_none() {
+            if has_crash_plan && self.cluster.crash.is_none() {
                 if left == 0 {
                     break;
                 }
                 left -= 1;
             }
-            let done = self.all.writes_done;
-            self.carry_out(step);
+            let done = self.cluster.writes_done;
+            self.run_step(step);
             writes.push((name, self.writes_since(done)));
-            let done = self.all.writes_done;
+            let done = self.cluster.writes_done;
             for key in ["k2", "k7"] {
                 self.write(key);
             }
             let more = self.writes_since(done);
-            of_clients.numbers.extend(more.numbers);
-            of_clients.with_messages += more.with_messages;
+            client_writes.numbers.extend(more.numbers);
+            client_writes.with_messages += more.with_messages;
         }
-        writes.push(("writes of clients", of_clients));
-        self.all.run_ms(4_000);
+        writes.push(("client writes", client_writes));
+        self.cluster.run_ms(4_000);
         // In 6.824, a new leader appends no no-op, so this write is needed to commit earlier
         // entries.
         self.write("k3");
-        self.all.run_ms(1_000);
+        self.cluster.run_ms(1_000);
         writes
     }
 
     /// Asserts that no store has partially applied a batch.
-    fn assert_whole(&self) {
-        let nodes = self.all.nodes.iter();
+    fn assert_batches_atomic(&self) {
+        let nodes = self.cluster.nodes.iter();
         let peers = nodes.flat_map(|node| [R1, R2, R3].map(|region| node.peer(region)));
         for peer in peers.flatten() {
-            let of = |wanted| {
+            let pairs_in = |wanted| {
                 let pairs = peer.data.iter().filter(move |(cf, ..)| *cf == wanted);
                 pairs.map(|(_, key, value)| (key, value))
             };
-            let is_whole = of(ColumnFamily::Default).eq(of(ColumnFamily::Lock));
-            assert!(is_whole, "{}: {:?}", self.what, peer.data);
+            let is_atomic = pairs_in(ColumnFamily::Default).eq(pairs_in(ColumnFamily::Lock));
+            assert!(is_atomic, "{}: {:?}", self.label, peer.data);
         }
     }
 
     /// Asserts that all acknowledged writes survived and that the disks are consistent.
     fn check(&self) {
-        self.assert_whole();
-        let what = &self.what;
+        self.assert_batches_atomic();
+        let label = &self.label;
         for (key, value) in &self.acknowledged {
-            let found = self.region_of(key);
-            let (leader, region) = found.unwrap_or_else(|| panic!("{what}: nobody has {key}"));
-            let view = self.all.nodes[leader as usize - 1].peer(region.id);
-            let data = view.expect("it leads").data;
+            let found = self.locate(key);
+            let (leader, region) =
+                found.unwrap_or_else(|| panic!("{label}: no leader found for {key}"));
+            let view = self.cluster.nodes[leader as usize - 1].peer(region.id);
+            let data = view.expect("leader has no peer").data;
             let held = data.iter().find(|(_, known, _)| known == key.as_bytes());
             let held = held.map(|(.., value)| String::from_utf8_lossy(value).into_owned());
-            assert_eq!(held.as_ref(), Some(value), "{what}: {key}");
+            assert_eq!(held.as_ref(), Some(value), "{label}: {key}");
         }
-        self.all.assert_consistent();
+        self.cluster.assert_consistent();
     }
 }
 
 /// Enumerates every crash point in the scripts.
-#[expect(clippy::print_stdout, reason = "the numbers of crashes are useful")]
-fn all_crashes() -> Vec<(&'static Script, CrashPlan)> {
-    let mut todo = Vec::new();
+#[expect(clippy::print_stdout, reason = "prints the crash point counts")]
+fn all_crash_points() -> Vec<(&'static Script, CrashPlan)> {
+    let mut cases = Vec::new();
     for script in &SCRIPTS {
-        let mut whole = Run::new(script, None);
-        let writes = whole.play(script);
-        whole.check();
+        let mut baseline = Run::new(script, None);
+        let writes = baseline.run_script(script);
+        baseline.check();
         for (name, writes) in writes {
             let count = writes.numbers.len() as u64;
-            assert!(name == FORGETS || count > 0, "{name} writes nothing");
+            assert!(
+                name == FORGET_LEADER_STEP || count > 0,
+                "{name} caused no disk write"
+            );
             // If no message waits for a write, two of its three crash points are equivalent.
             println!(
                 "{name}: {} crashes at {count} writes",
                 2 * count + writes.with_messages
             );
             for nth in writes.numbers {
-                let has_messages = whole.all.writes_with_messages.contains(&nth);
+                let has_messages = baseline.cluster.writes_with_messages.contains(&nth);
                 let points = CrashPoint::ALL.into_iter();
                 let points =
                     points.filter(|point| *point != CrashPoint::AfterMessages || has_messages);
-                todo.extend(points.map(|point| (script, CrashPlan { nth, point })));
+                cases.extend(points.map(|point| (script, CrashPlan { nth, point })));
             }
         }
     }
-    println!("{} crashes", todo.len());
-    assert!(todo.len() >= 500, "{} crashes", todo.len());
-    todo
+    println!("{} crashes", cases.len());
+    assert!(cases.len() >= 500, "{} crashes", cases.len());
+    cases
 }
 
-fn crash_at(todo: Vec<(&'static Script, CrashPlan)>) {
-    on_two_threads(todo, |(script, plan)| {
+fn run_crashes(cases: Vec<(&'static Script, CrashPlan)>) {
+    on_two_threads(cases, |(script, plan)| {
         let mut run = Run::new(script, Some(plan));
-        run.play(script);
+        run.run_script(script);
         run.check();
-        assert!(run.all.crash.is_none(), "{}: no crash happened", run.what);
+        assert!(
+            run.cluster.crash.is_none(),
+            "{}: no crash happened",
+            run.label
+        );
     });
 }
 
 /// Sampling stride for the default test. It is coprime with the number of crash point kinds.
-const SHARE: usize = 7;
+const SAMPLE_STRIDE: usize = 7;
 
 #[test]
 fn admin_commands_survive_sampled_crash_points() {
-    crash_at(all_crashes().into_iter().step_by(SHARE).collect());
+    run_crashes(
+        all_crash_points()
+            .into_iter()
+            .step_by(SAMPLE_STRIDE)
+            .collect(),
+    );
 }
 
 #[test]
-#[ignore = "further crashes"]
+#[ignore = "slow: more crash points"]
 fn admin_commands_survive_remaining_crash_points() {
-    let crashes = all_crashes().into_iter().enumerate();
-    let others = crashes.filter(|(nth, _)| !nth.is_multiple_of(SHARE));
-    crash_at(others.map(|(_, crash)| crash).collect());
+    let crashes = all_crash_points().into_iter().enumerate();
+    let others = crashes.filter(|(nth, _)| !nth.is_multiple_of(SAMPLE_STRIDE));
+    run_crashes(others.map(|(_, crash)| crash).collect());
 }
 
 #[test]
 fn crash_harness_detects_injected_bug() {
-    let broken = || {
+    let run_with_bug = || {
         let mut run = Run::new(&SCRIPTS[0], None);
-        run.all.rules = Some((
+        run.cluster.rules = Some((
             RuleRegistry::new(mutants::rules),
             "peers_in_the_order_of_a_map",
         ));
         for n in 1..=5 {
-            run.all.restart(n);
+            run.cluster.restart(n);
         }
-        run.play(&SCRIPTS[0]);
+        run.run_script(&SCRIPTS[0]);
     };
-    let panic = std::panic::catch_unwind(broken).expect_err("replicas disagree on a new region");
-    let message = panic.downcast_ref::<String>().expect("a message");
+    let panic =
+        std::panic::catch_unwind(run_with_bug).expect_err("replicas disagree on a new region");
+    let message = panic
+        .downcast_ref::<String>()
+        .expect("panic payload should be a string");
     assert!(message.starts_with("no crash: M8"), "{message}");
 }

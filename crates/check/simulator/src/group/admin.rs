@@ -5,7 +5,7 @@ use types::{raft::LogIndex, store::AdminCommand};
 use super::GroupNode;
 
 impl GroupNode {
-    pub(super) fn admin(&mut self, command: &AdminCommand) {
+    pub(super) fn handle_admin(&mut self, command: &AdminCommand) {
         // Errors are ignored: a rejected command has no effect, and facts report the accepted ones.
         match command {
             AdminCommand::TransferLeader { to } => drop(self.raft.transfer_leader(*to)),

@@ -27,8 +27,8 @@ impl GroupNode {
             *budget -= 1;
             self.apply(&entry, output);
         }
-        let is_further = self.state.index() > before;
-        if is_further {
+        let advanced = self.state.index() > before;
+        if advanced {
             self.raft.applied(self.state.index());
             let body = FactBody::Applied {
                 to: self.state.index(),
@@ -36,7 +36,7 @@ impl GroupNode {
             };
             self.report(cause, body, output);
         }
-        is_further
+        advanced
     }
 
     fn apply(&mut self, entry: &Entry, output: &mut Output) {
@@ -62,7 +62,7 @@ impl GroupNode {
 
     /// Applies a membership change. An invalid change is a no-op on every peer.
     fn apply_change(&mut self, entry: &Entry) {
-        let Some(change) = raft::conf_change_of(entry) else {
+        let Some(change) = raft::decode_conf_change(entry) else {
             return;
         };
         if let Ok(conf_state) = self.raft.apply_conf_change(&change) {

@@ -54,7 +54,7 @@ pub(super) struct Loaded {
 }
 
 /// Loads a disk image. `initial` is the state to use if nothing has been written yet.
-pub(super) fn read(image: &DiskImage, initial: (HardState, State)) -> Result<Loaded, Stop> {
+pub(super) fn load(image: &DiskImage, initial: (HardState, State)) -> Result<Loaded, Stop> {
     let (mut hard_state, mut state) = initial;
     let mut log_start = LogStart {
         truncated: state.applied,
@@ -105,7 +105,7 @@ fn log_key(region: RegionId, first: LogIndex) -> RowKey {
     RowKey::RaftLog { region, first }
 }
 
-fn state_ops(region: RegionId, state: &State, log_start: LogStart, ops: &mut Vec<RowOp>) {
+fn push_state_ops(region: RegionId, state: &State, log_start: LogStart, ops: &mut Vec<RowOp>) {
     let key = RowKey::Data {
         cf: ColumnFamily::Default,
         key: Bytes::from_static(STATE_KEY),
@@ -122,7 +122,7 @@ fn state_ops(region: RegionId, state: &State, log_start: LogStart, ops: &mut Vec
 }
 
 impl GroupNode {
-    pub(super) fn write(&mut self, batch: &mut Batch) -> DiskWrite {
+    pub(super) fn build_write(&mut self, batch: &mut Batch) -> DiskWrite {
         let region = self.region.id;
         let end = log_key(region.next(), LogIndex::ZERO);
         let mut ops = Vec::new();
@@ -136,14 +136,14 @@ impl GroupNode {
                 truncated: state.applied,
                 hash: state.log_hash,
             };
-            state_ops(region, state, self.log_start, &mut ops);
+            push_state_ops(region, state, self.log_start, &mut ops);
             batch.flushes = Some(state.index());
         } else if batch.flush {
             ops.push(RowOp::DeleteRange {
                 from: log_key(region, LogIndex::ZERO),
                 to: log_key(region, self.log_start.truncated.index.next()),
             });
-            state_ops(region, &self.state, self.log_start, &mut ops);
+            push_state_ops(region, &self.state, self.log_start, &mut ops);
             batch.flushes = Some(self.state.index());
         }
         if let Some(first) = batch.entries.first() {

@@ -95,8 +95,8 @@ impl Node for GroupNode {
             reason,
         };
         let peer = region.peer_on(config.store);
-        let peer = peer.ok_or_else(|| inconsistent("no peer lives here".to_owned()))?;
-        let found = disk::read(image, setup.initial_state(config, peer.id))?;
+        let peer = peer.ok_or_else(|| inconsistent("store has no peer".to_owned()))?;
+        let found = disk::load(image, setup.initial_state(config, peer.id))?;
         let restored = found.restored;
         let started = FactBody::Started {
             incarnation: config.incarnation,
@@ -140,14 +140,14 @@ impl Node for GroupNode {
             illegal_message: None,
         };
         node.report(event, started, output);
-        node.finish(event, output);
+        node.process_ready(event, output);
         Ok(node)
     }
 
     fn handle(&mut self, envelope: &Envelope, output: &mut Output) {
         output.clear();
         self.raft.set_clock(envelope.now.get());
-        self.pass_time(envelope.now, output);
+        self.advance_ticks(envelope.now, output);
         let mut cause = EventId::default();
         for delivered in &envelope.inputs {
             cause = delivered.event;
@@ -158,9 +158,9 @@ impl Node for GroupNode {
                         self.step(message.clone());
                     }
                 }
-                Input::Request(request) => self.request(request, output),
-                Input::Durable(cycle) => self.durable(*cycle, cause, output),
-                Input::Admin(request) => self.admin(&request.command),
+                Input::Request(request) => self.handle_request(request, output),
+                Input::Durable(cycle) => self.on_durable(*cycle, cause, output),
+                Input::Admin(request) => self.handle_admin(&request.command),
                 // The rules of a raw group are fixed.
                 Input::Rules(_) => {}
                 // A raw group has no scheduler, and its settings are fixed.
@@ -172,7 +172,7 @@ impl Node for GroupNode {
                 | Input::SchedulerOptions(_) => {}
             }
         }
-        self.finish(cause, output);
+        self.process_ready(cause, output);
     }
 
     fn state_hash(&self) -> u64 {
@@ -209,16 +209,16 @@ impl GroupNode {
     /// Advances Raft by the ticks elapsed since the last envelope. A removed leader is not ticked:
     /// it still responds but sends no heartbeats, so the others can elect a new leader. TinyKV
     /// would destroy such a peer.
-    fn pass_time(&mut self, now: StoreTime, output: &mut Output) {
+    fn advance_ticks(&mut self, now: StoreTime, output: &mut Output) {
         let ticks = now.get() / self.tick_us;
-        let passed = ticks.saturating_sub(self.ticks);
+        let elapsed = ticks.saturating_sub(self.ticks);
         self.ticks = self.ticks.max(ticks);
-        if passed == 0 {
+        if elapsed == 0 {
             return;
         }
         if !self.is_removed_leader() {
-            let passed = u32::try_from(passed).unwrap_or(u32::MAX);
-            self.raft.advance_ticks(passed);
+            let elapsed = u32::try_from(elapsed).unwrap_or(u32::MAX);
+            self.raft.advance_ticks(elapsed);
         }
         self.retry_reads(output);
         self.expire_snapshots();
@@ -241,11 +241,11 @@ impl GroupNode {
         }
     }
 
-    fn request(&mut self, request: &Request, output: &mut Output) {
-        let is_meant = request.epoch.version == self.region.epoch.version;
-        if !is_meant && self.raft.role() != Role::Leader {
+    fn handle_request(&mut self, request: &Request, output: &mut Output) {
+        let is_current_epoch = request.epoch.version == self.region.epoch.version;
+        if !is_current_epoch && self.raft.role() != Role::Leader {
             self.redirect(request.id, self.raft.leader(), output);
-        } else if !is_meant {
+        } else if !is_current_epoch {
             let current = vec![self.region.clone()];
             let result = Err(ReplyError::EpochNotMatch { current });
             let id = request.id;
@@ -280,13 +280,13 @@ impl GroupNode {
         output.replies.push(Reply { id, result });
     }
 
-    fn durable(&mut self, cycle: Cycle, cause: EventId, output: &mut Output) {
+    fn on_durable(&mut self, cycle: Cycle, cause: EventId, output: &mut Output) {
         assert_eq!(
             cycle, self.written,
-            "{}: another write is open",
+            "{}: unexpected write cycle",
             self.own.store
         );
-        let mut batch = self.open_batch.take().expect("a write is open");
+        let mut batch = self.open_batch.take().expect("no write in flight");
         let installed = batch.snapshot.take();
         let flushes = batch.flushes;
         self.finish_batch(batch, output);
@@ -329,11 +329,11 @@ impl GroupNode {
     ///
     /// Entries are applied only when no `Ready` is left, because a snapshot in a `Ready` discards
     /// the queued entries and Raft already uses that snapshot's configuration.
-    fn finish(&mut self, cause: EventId, output: &mut Output) {
+    fn process_ready(&mut self, cause: EventId, output: &mut Output) {
         let mut budget = self.host_options.apply_at_once.unwrap_or(u64::MAX);
         loop {
             if let Some(ready) = self.raft.ready() {
-                self.take(ready, cause, output);
+                self.handle_ready(ready, cause, output);
             } else if !self.apply_queue(&mut budget, cause, output)
                 && (self.open_batch.is_some() || !self.start_batch(output))
             {
@@ -344,7 +344,7 @@ impl GroupNode {
         output.wake_at = self.wake_at();
     }
 
-    fn take(&mut self, ready: Ready, cause: EventId, output: &mut Output) {
+    fn handle_ready(&mut self, ready: Ready, cause: EventId, output: &mut Output) {
         self.next_batch.is_needed |= ready.must_persist();
         self.next_batch.ready = ready.number;
         for raft in ready.facts {
@@ -367,7 +367,7 @@ impl GroupNode {
             self.send(message, output);
         }
         self.queue.extend(ready.committed);
-        self.note_reads(&ready.reads);
+        self.record_read_indexes(&ready.reads);
         self.provide_snapshots(&ready.snapshots_wanted);
     }
 
@@ -380,7 +380,7 @@ impl GroupNode {
         let mut batch = std::mem::take(&mut self.next_batch);
         if batch.is_needed {
             self.maybe_flush(&mut batch);
-            output.write = Some(Arc::new(self.write(&mut batch)));
+            output.write = Some(Arc::new(self.build_write(&mut batch)));
             self.open_batch = Some(batch);
         } else {
             batch.hard_state = self.hard_state;

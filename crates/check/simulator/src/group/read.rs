@@ -16,15 +16,15 @@ use super::GroupNode;
 pub(super) struct PendingRead {
     request: Request,
     /// The tick of the last attempt.
-    asked: u64,
+    sent_tick: u64,
     /// The number of attempts.
-    times: u32,
+    attempts: u32,
     /// The index that must be applied before replying, once it is known.
     index: Option<LogIndex>,
 }
 
 /// Maximum number of attempts before a get is rejected.
-const ATTEMPTS_MAX: u32 = 4;
+const MAX_ATTEMPTS: u32 = 4;
 
 impl GroupNode {
     pub(super) fn read(&mut self, request: &Request, output: &mut Output) {
@@ -34,8 +34,8 @@ impl GroupNode {
                 self.next_read += 1;
                 let read = PendingRead {
                     request: request.clone(),
-                    asked: self.ticks,
-                    times: 1,
+                    sent_tick: self.ticks,
+                    attempts: 1,
                     index: None,
                 };
                 self.reads.insert(id, read);
@@ -46,7 +46,7 @@ impl GroupNode {
         }
     }
 
-    pub(super) fn note_reads(&mut self, reads: &[ReadState]) {
+    pub(super) fn record_read_indexes(&mut self, reads: &[ReadState]) {
         for read in reads {
             if let Some(pending) = self.reads.get_mut(&read.id) {
                 pending.index.get_or_insert(read.index);
@@ -58,15 +58,15 @@ impl GroupNode {
     /// IDs. A get has no side effects, so it is safe to reject at any time.
     pub(super) fn retry_reads(&mut self, output: &mut Output) {
         let due = self.ticks.saturating_sub(self.election_ticks);
-        let is_due = |read: &PendingRead| read.index.is_none() && read.asked <= due;
-        let late = self.reads.iter().filter(|(_, read)| is_due(read));
-        let late: Vec<ReadId> = late.map(|(id, _)| *id).collect();
-        for id in late {
+        let is_due = |read: &PendingRead| read.index.is_none() && read.sent_tick <= due;
+        let expired = self.reads.iter().filter(|(_, read)| is_due(read));
+        let expired: Vec<ReadId> = expired.map(|(id, _)| *id).collect();
+        for id in expired {
             let Some(mut read) = self.reads.remove(&id) else {
                 continue;
             };
-            if read.times < ATTEMPTS_MAX && self.raft.read_index(id).is_ok() {
-                (read.asked, read.times) = (self.ticks, read.times + 1);
+            if read.attempts < MAX_ATTEMPTS && self.raft.read_index(id).is_ok() {
+                (read.sent_tick, read.attempts) = (self.ticks, read.attempts + 1);
                 self.reads.insert(id, read);
             } else {
                 self.redirect(read.request.id, self.raft.leader(), output);
@@ -76,7 +76,7 @@ impl GroupNode {
 
     pub(super) fn read_deadline(&self) -> Option<u64> {
         let open = self.reads.values().filter(|read| read.index.is_none());
-        open.map(|read| read.asked + self.election_ticks).min()
+        open.map(|read| read.sent_tick + self.election_ticks).min()
     }
 
     /// Replies to the gets whose read index has been applied.

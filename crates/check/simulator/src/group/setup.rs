@@ -72,10 +72,10 @@ impl GroupSetup {
     /// Selects the initial membership from all peers in the cluster.
     #[must_use]
     pub fn first_members(&self, peers: impl Iterator<Item = PeerId>) -> ConfState {
-        let most = self
+        let count = self
             .first_voters
-            .and_then(|most| usize::try_from(most).ok());
-        ConfState::of_voters(peers.take(most.unwrap_or(usize::MAX)).collect())
+            .and_then(|count| usize::try_from(count).ok());
+        ConfState::from_voters(peers.take(count.unwrap_or(usize::MAX)).collect())
     }
 
     /// The state of a peer with an empty disk.

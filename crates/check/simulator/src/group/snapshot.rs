@@ -52,8 +52,8 @@ impl GroupNode {
 
     /// Decides at random whether this write also saves the state machine.
     pub(super) fn maybe_flush(&mut self, batch: &mut Batch) {
-        let by_chance = self.rng.chance(self.host_options.flush_permille);
-        batch.flush |= by_chance && batch.snapshot.is_none();
+        let is_chosen = self.rng.chance(self.host_options.flush_permille);
+        batch.flush |= is_chosen && batch.snapshot.is_none();
     }
 }
 
@@ -63,8 +63,8 @@ impl GroupNode {
     /// Queues a received snapshot for the next write, discarding all pending writes and unapplied
     /// entries.
     pub(super) fn receive_snapshot(&mut self, snapshot: &Snapshot) {
-        let Some(state) = State::of_snapshot(snapshot) else {
-            self.illegal_message = Some("a snapshot holds no map".to_owned());
+        let Some(state) = State::from_snapshot(snapshot) else {
+            self.illegal_message = Some("invalid snapshot data".to_owned());
             return;
         };
         self.queue.clear();
@@ -76,8 +76,8 @@ impl GroupNode {
     /// Whether a received snapshot is waiting to be persisted. Until then, the log starts at the
     /// snapshot but the in-memory state machine is still the old one.
     pub(super) fn has_pending_snapshot(&self) -> bool {
-        let has_one = |batch: &Batch| batch.snapshot.is_some();
-        has_one(&self.next_batch) || self.open_batch.as_ref().is_some_and(has_one)
+        let has_snapshot = |batch: &Batch| batch.snapshot.is_some();
+        has_snapshot(&self.next_batch) || self.open_batch.as_ref().is_some_and(has_snapshot)
     }
 
     /// Replaces the state machine with a persisted snapshot.

@@ -26,7 +26,7 @@ pub(super) struct State {
 
 impl State {
     /// Decodes a snapshot. Returns `None` if its data is invalid.
-    pub(super) fn of_snapshot(snapshot: &Snapshot) -> Option<Self> {
+    pub(super) fn from_snapshot(snapshot: &Snapshot) -> Option<Self> {
         Some(Self {
             applied: snapshot.last,
             log_hash: snapshot.prefix_hash,
@@ -81,10 +81,11 @@ impl State {
                 end,
                 limit,
             } => {
-                let inside = |key: &Bytes| end.is_empty() || *key < end;
+                let is_in_range = |key: &Bytes| end.is_empty() || *key < end;
                 let limit = usize::try_from(limit).unwrap_or(usize::MAX);
                 let pairs = self.data.range((cf, start)..);
-                let pairs = pairs.take_while(|((of, key), _)| *of == cf && inside(key));
+                let pairs =
+                    pairs.take_while(|((family, key), _)| *family == cf && is_in_range(key));
                 CommandResult::Scan {
                     pairs: pairs
                         .take(limit)
@@ -94,8 +95,8 @@ impl State {
             }
             Command::Append { key, value } => {
                 let key = (ColumnFamily::Default, key);
-                let longer = append_value(self.data.get(&key), &value)?;
-                self.data.insert(key, longer);
+                let appended = append_value(self.data.get(&key), &value)?;
+                self.data.insert(key, appended);
                 CommandResult::Append
             }
             Command::CompareAndSet { key, expected, new } => {

@@ -18,50 +18,50 @@ use cluster::{HostEvent, Observed, sim::Simulation};
 pub(super) struct StateLines {
     incarnations: BTreeMap<StoreId, Incarnation>,
     /// The latest line of each peer, without its timestamp.
-    newest: BTreeMap<StoreId, String>,
+    latest: BTreeMap<StoreId, String>,
     pub(super) text: String,
 }
 
 impl StateLines {
     /// Adds a line for each peer that was observed and has changed.
-    pub(super) fn take(&mut self, sim: &Simulation<GroupNode>, observed: &[Observed]) {
+    pub(super) fn record(&mut self, sim: &Simulation<GroupNode>, observed: &[Observed]) {
         let mut last = None;
-        for seen in observed {
-            if let HostEvent::Fact(fact) = &seen.host_event
+        for event in observed {
+            if let HostEvent::Fact(fact) = &event.host_event
                 && let FactBody::Started { incarnation, .. } = fact.body
             {
-                self.incarnations.insert(seen.store, incarnation);
+                self.incarnations.insert(event.store, incarnation);
             }
-            if last != Some(seen.store)
-                && let Some(node) = sim.node(seen.store)
+            if last != Some(event.store)
+                && let Some(node) = sim.node(event.store)
             {
-                self.add(seen.store, node, sim.conductor().now());
+                self.add(event.store, node, sim.conductor().now());
             }
-            last = Some(seen.store);
+            last = Some(event.store);
         }
     }
 
     fn add(&mut self, store: StoreId, node: &GroupNode, now: VirtualTime) {
         let incarnation = self.incarnations.get(&store).map_or(0, |it| it.get());
-        let state = state(node, incarnation);
-        if self.newest.get(&store) != Some(&state) {
+        let state = format_state(node, incarnation);
+        if self.latest.get(&store) != Some(&state) {
             // Writing to a string cannot fail.
             let _ = writeln!(self.text, "{{\"us\":{},{state}", now.get());
-            self.newest.insert(store, state);
+            self.latest.insert(store, state);
         }
     }
 }
 
 /// Formats a state line, omitting the opening brace and the timestamp.
-fn state(node: &GroupNode, incarnation: u64) -> String {
+fn format_state(node: &GroupNode, incarnation: u64) -> String {
     let raft = node.raft();
     let hard_state = raft.hard_state();
     let vote = hard_state
         .vote
         .map_or("null".to_owned(), |vote| vote.get().to_string());
-    let terms = terms(raft.log()).into_iter().rev();
+    let terms = term_starts(raft.log()).into_iter().rev();
     let terms: Vec<String> = terms
-        .map(|begin| format!("[{},{}]", begin.index.get(), begin.term.get()))
+        .map(|start| format!("[{},{}]", start.index.get(), start.term.get()))
         .collect();
     format!(
         "\"id\":{},\"life\":{incarnation},\"term\":{},\"vote\":{vote},\"leads\":{},\"commit\":{},\
@@ -79,26 +79,26 @@ fn state(node: &GroupNode, incarnation: u64) -> String {
 
 /// Returns the first position of each term in the log, newest first, ending with the truncated
 /// position.
-fn terms(log: &Log<Instrumented>) -> Vec<LogPosition> {
+fn term_starts(log: &Log<Instrumented>) -> Vec<LogPosition> {
     let (truncated, mut last) = (log.truncated(), log.last());
-    let mut begins = Vec::new();
+    let mut starts = Vec::new();
     while last.index > truncated.index {
         let before = match last.term {
             Term::ZERO => truncated,
             term => log.find_conflict_by_term(last.index, Term::new(term.get() - 1)),
         };
-        begins.push(LogPosition {
+        starts.push(LogPosition {
             index: before.index.next(),
             term: last.term,
         });
         last = before;
     }
-    if begins
+    if starts
         .last()
-        .is_some_and(|begin| begin.term == truncated.term)
+        .is_some_and(|start| start.term == truncated.term)
     {
-        begins.pop();
+        starts.pop();
     }
-    begins.push(truncated);
-    begins
+    starts.push(truncated);
+    starts
 }

@@ -1,4 +1,4 @@
-//! A run as one list of steps: the planned ones, and those that were chosen during the run.
+//! Merges the planned steps and those chosen during a run into one list.
 
 use types::time::VirtualTime;
 

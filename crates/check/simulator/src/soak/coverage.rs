@@ -4,35 +4,35 @@ use super::{Profile, RareEvent, Totals};
 use crate::FaultKind;
 
 /// Minimum number of seeds for the thresholds to apply.
-pub const COVERAGE_SEEDS_MIN: u64 = 1_000;
+pub const MIN_COVERAGE_SEEDS: u64 = 1_000;
 /// The median run of each kind must acknowledge at least this many operations.
-pub const ACKNOWLEDGED_MIN: u64 = 300;
+pub const MIN_ACKNOWLEDGED: u64 = 300;
 /// Each kind of run has a leader for at least this share of virtual time, in thousandths.
-pub const LEADER_PERMILLE_MIN: u64 = 500;
-/// Each kind of fault must take effect at least this often per [`COVERAGE_SEEDS_MIN`] seeds.
-pub const FAULT_MIN: u64 = 100;
+pub const MIN_LEADER_PERMILLE: u64 = 500;
+/// Each kind of fault must take effect at least this often per [`MIN_COVERAGE_SEEDS`] seeds.
+pub const MIN_FAULT_COUNT: u64 = 100;
 /// Maximum fraction of seeds, in thousandths, that may be excused because faults destroyed a
 /// quorum.
-pub const EXCUSED_PERMILLE_MAX: u64 = 20;
+pub const MAX_EXCUSED_PERMILLE: u64 = 20;
 
 /// A threshold that was missed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CoverageGap {
     #[error(
-        "the median {run} run completed {median} operations; the minimum is {ACKNOWLEDGED_MIN}"
+        "the median {run} run completed {median} operations; the minimum is {MIN_ACKNOWLEDGED}"
     )]
     Acknowledged { run: Profile, median: u64 },
     #[error(
-        "{run} runs had a leader {permille}‰ of the time; the minimum is {LEADER_PERMILLE_MIN}‰"
+        "{run} runs had a leader {permille}‰ of the time; the minimum is {MIN_LEADER_PERMILLE}‰"
     )]
     LeaderTime { run: Profile, permille: u64 },
-    #[error("the fault {kind} had an effect {times} times; the minimum is {wanted}")]
+    #[error("the fault {kind} took effect {times} times; the minimum is {expected}")]
     Fault {
         kind: FaultKind,
         times: u64,
-        wanted: u64,
+        expected: u64,
     },
-    #[error("{excused} of {seeds} seeds were excused; the maximum is {EXCUSED_PERMILLE_MAX}‰")]
+    #[error("{excused} of {seeds} seeds were excused; the maximum is {MAX_EXCUSED_PERMILLE}‰")]
     Excused { excused: u64, seeds: u64 },
     #[error("the event {event} never occurred")]
     Rare { event: RareEvent },
@@ -40,38 +40,38 @@ pub enum CoverageGap {
     Unknown { histories: usize },
 }
 
-/// Returns the missed thresholds, or an empty list for fewer than [`COVERAGE_SEEDS_MIN`] seeds. Raw
+/// Returns the missed thresholds, or an empty list for fewer than [`MIN_COVERAGE_SEEDS`] seeds. Raw
 /// groups are exempt from the operation and leader thresholds, because they have no workload and
 /// their faults never pause.
 #[must_use]
 pub fn missed(totals: &Totals) -> Vec<CoverageGap> {
     let mut missed = Vec::new();
-    if totals.seeds < COVERAGE_SEEDS_MIN {
+    if totals.seeds < MIN_COVERAGE_SEEDS {
         return missed;
     }
     for run in totals.profile.runs_with_clients() {
         let activity = totals.activity.get(&run).cloned().unwrap_or_default();
         let median = activity.median_acknowledged();
-        if median < ACKNOWLEDGED_MIN {
+        if median < MIN_ACKNOWLEDGED {
             missed.push(CoverageGap::Acknowledged { run, median });
         }
         let permille = activity.leader_permille();
-        if permille < LEADER_PERMILLE_MIN {
+        if permille < MIN_LEADER_PERMILLE {
             missed.push(CoverageGap::LeaderTime { run, permille });
         }
     }
-    let wanted = totals.seeds.saturating_mul(FAULT_MIN) / COVERAGE_SEEDS_MIN;
+    let expected = totals.seeds.saturating_mul(MIN_FAULT_COUNT) / MIN_COVERAGE_SEEDS;
     for (&kind, &times) in &totals.faults {
-        if times < wanted {
+        if times < expected {
             missed.push(CoverageGap::Fault {
                 kind,
                 times,
-                wanted,
+                expected,
             });
         }
     }
     let (excused, seeds) = (totals.excused_seeds, totals.seeds);
-    if u128::from(excused) * 1_000 > u128::from(seeds) * u128::from(EXCUSED_PERMILLE_MAX) {
+    if u128::from(excused) * 1_000 > u128::from(seeds) * u128::from(MAX_EXCUSED_PERMILLE) {
         missed.push(CoverageGap::Excused { excused, seeds });
     }
     for (&event, &times) in &totals.rare {
@@ -94,7 +94,7 @@ mod tests {
     const RUNS: [Profile; 2] = [Profile::Store, Profile::MultiRaft];
 
     /// Returns totals that exactly meet every threshold.
-    fn enough() -> Totals {
+    fn passing_totals() -> Totals {
         let seeds = 1_000;
         let mut totals = Totals::new(Profile::All);
         totals.seeds = seeds;
@@ -111,7 +111,7 @@ mod tests {
     }
 
     fn only_gap(change: impl FnOnce(&mut Totals)) -> CoverageGap {
-        let mut totals = enough();
+        let mut totals = passing_totals();
         change(&mut totals);
         let mut missed = missed(&totals);
         assert_eq!(missed.len(), 1, "{missed:?}");
@@ -120,7 +120,7 @@ mod tests {
 
     #[test]
     fn meeting_all_thresholds_reports_no_gaps() {
-        assert_eq!(missed(&enough()), []);
+        assert_eq!(missed(&passing_totals()), []);
     }
 
     #[test]
@@ -147,39 +147,39 @@ mod tests {
 
     #[test]
     fn fault_threshold_scales_with_seeds() {
-        let mut totals = enough();
+        let mut totals = passing_totals();
         totals.seeds = 5_000;
         let first = totals
             .faults
             .keys()
             .next()
             .copied()
-            .expect("there are some");
+            .expect("profile should have faults");
         totals.faults.values_mut().for_each(|times| *times = 500);
         assert_eq!(missed(&totals), []);
         totals.faults.insert(first, 499);
-        let (kind, times, wanted) = (first, 499, 500);
+        let (kind, times, expected) = (first, 499, 500);
         let gap = CoverageGap::Fault {
             kind,
             times,
-            wanted,
+            expected,
         };
         assert_eq!(missed(&totals), [gap]);
     }
 
     #[test]
     fn too_few_effective_faults_is_a_gap() {
-        for name in enough().faults.keys() {
+        for name in passing_totals().faults.keys() {
             let gap = only_gap(|totals| {
                 totals.faults.insert(*name, 99);
             });
-            let (kind, times, wanted) = (*name, 99, 100);
-            let wanted = CoverageGap::Fault {
+            let (kind, times, expected) = (*name, 99, 100);
+            let expected = CoverageGap::Fault {
                 kind,
                 times,
-                wanted,
+                expected,
             };
-            assert_eq!(gap, wanted);
+            assert_eq!(gap, expected);
         }
     }
 
@@ -192,7 +192,7 @@ mod tests {
 
     #[test]
     fn missing_rare_event_is_a_gap() {
-        for name in enough().rare.keys() {
+        for name in passing_totals().rare.keys() {
             let gap = only_gap(|totals| {
                 totals.rare.insert(*name, 0);
             });
@@ -220,12 +220,12 @@ mod tests {
     fn raw_groups_skip_activity_thresholds() {
         let mut totals = Totals::new(Profile::Raft);
         totals.seeds = 1_000;
-        let asked = |gap: &CoverageGap| {
+        let is_activity_gap = |gap: &CoverageGap| {
             matches!(
                 gap,
                 CoverageGap::Acknowledged { .. } | CoverageGap::LeaderTime { .. }
             )
         };
-        assert!(!missed(&totals).iter().any(asked));
+        assert!(!missed(&totals).iter().any(is_activity_gap));
     }
 }

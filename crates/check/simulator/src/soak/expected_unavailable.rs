@@ -36,17 +36,17 @@ pub(super) enum Condition {
 /// Returns why these voters cannot form a quorum, or `None` if they can.
 pub(super) fn expected_unavailable(voters: &[Condition]) -> Option<ExpectedUnavailable> {
     let quorum = voters.len() / 2 + 1;
-    let number = |wanted: Condition| voters.iter().filter(|found| **found == wanted).count();
-    let available = number(Condition::Available);
+    let count = |wanted: Condition| voters.iter().filter(|found| **found == wanted).count();
+    let available = count(Condition::Available);
     if available >= quorum {
         return None;
     }
-    let would_do = |lost: Condition| available + number(lost) >= quorum;
-    Some(if would_do(Condition::DiskFull) {
+    let would_reach_quorum = |lost: Condition| available + count(lost) >= quorum;
+    Some(if would_reach_quorum(Condition::DiskFull) {
         ExpectedUnavailable::DisksFull
-    } else if would_do(Condition::DiskCorrupt) {
+    } else if would_reach_quorum(Condition::DiskCorrupt) {
         ExpectedUnavailable::DisksCorrupt
-    } else if would_do(Condition::DiskWiped) {
+    } else if would_reach_quorum(Condition::DiskWiped) {
         ExpectedUnavailable::DisksWiped
     } else {
         ExpectedUnavailable::QuorumLost
@@ -57,8 +57,8 @@ pub(super) fn expected_unavailable(voters: &[Condition]) -> Option<ExpectedUnava
 mod tests {
     use super::*;
 
-    fn conditions(available: usize, of: usize, others: Condition) -> Vec<Condition> {
-        let mut all = vec![others; of];
+    fn conditions(available: usize, total: usize, others: Condition) -> Vec<Condition> {
+        let mut all = vec![others; total];
         all[..available].fill(Condition::Available);
         all
     }

@@ -26,7 +26,7 @@ pub struct Failure {
 }
 
 impl Failure {
-    pub(super) fn of_group(failure: &trial::Failure) -> Self {
+    pub(super) fn from_group_failure(failure: &trial::Failure) -> Self {
         let (preset, event) = (failure.preset.name(), failure.event);
         let mut location = Location {
             region: Some(failure.region),
@@ -38,8 +38,9 @@ impl Failure {
                 violation.trace.iter().map(ToString::to_string).collect(),
             ),
             trial::Reason::Stopped { store, stop } => {
-                location = location.of_stop(*store, stop);
-                let what = location.line("stopped", format!("event {event}"), first_line(stop));
+                location = location.with_stop(*store, stop);
+                let what =
+                    location.format_line("stopped", format!("event {event}"), first_line(stop));
                 (what, Vec::new())
             }
             trial::Reason::Impossible {
@@ -48,8 +49,8 @@ impl Failure {
                 message,
             } => {
                 (location.store, location.term) = (Some(*store), Some(*term));
-                let what = "got what no correct peer sends";
-                let what = location.line(what, format!("event {event}"), message);
+                let what = "received an illegal message";
+                let what = location.format_line(what, format!("event {event}"), message);
                 (what, Vec::new())
             }
         };
@@ -91,7 +92,7 @@ pub(super) struct Location {
 
 impl Location {
     /// Adds the location details from a store's stop reason.
-    pub(super) const fn of_stop(self, store: StoreId, stop: &Stop) -> Self {
+    pub(super) const fn with_stop(self, store: StoreId, stop: &Stop) -> Self {
         let mut location = self;
         location.store = Some(store);
         match stop {
@@ -116,20 +117,20 @@ impl Location {
     }
 
     /// Formats a line like a violation, with a dash for each unknown part.
-    pub(super) fn line(
+    pub(super) fn format_line(
         &self,
         what: impl Display,
         when: impl Display,
-        seen: impl Display,
+        detail: impl Display,
     ) -> String {
         let (store, region) = (or_dash("S", self.store), or_dash("R", self.region));
         let (term, index) = (or_dash("T", self.term), or_dash("", self.index));
-        format!("{what}: {store} in {region}, {term}, index {index}, {when}: {seen}")
+        format!("{what}: {store} in {region}, {term}, index {index}, {when}: {detail}")
     }
 }
 
-fn or_dash<T: Display>(letter: &str, known: Option<T>) -> String {
-    known.map_or_else(|| format!("{letter}-"), |known| known.to_string())
+fn or_dash<T: Display>(prefix: &str, known: Option<T>) -> String {
+    known.map_or_else(|| format!("{prefix}-"), |known| known.to_string())
 }
 
 /// Returns the first line of the stop reason, since a panic message may span several.
@@ -148,15 +149,15 @@ mod tests {
             region: Some(RegionId::new(7)),
             ..Location::default()
         };
-        let line = location.line("R16", "event 1.5", "no order");
+        let line = location.format_line("R16", "event 1.5", "no order");
         assert_eq!(line, "R16: S- in R7, T-, index -, event 1.5: no order");
         let stop = Stop::CommittedOverwritten {
             region: RegionId::new(3),
             index: LogIndex::new(9),
             term: Term::new(4),
         };
-        let line = location.of_stop(StoreId::new(2), &stop);
-        let line = line.line("stopped", "event 1.5", "a word");
-        assert_eq!(line, "stopped: S2 in R3, T4, index 9, event 1.5: a word");
+        let line = location.with_stop(StoreId::new(2), &stop);
+        let line = line.format_line("stopped", "event 1.5", "details");
+        assert_eq!(line, "stopped: S2 in R3, T4, index 9, event 1.5: details");
     }
 }

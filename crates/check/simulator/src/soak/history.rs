@@ -12,12 +12,12 @@ use types::{
 use cluster::{History, HistoryEvent, InvalidHistory};
 
 /// The first client ID reserved for the soak's own verification clients.
-const OWN_CLIENTS: u64 = 1 << 40;
+const FIRST_VERIFICATION_CLIENT: u64 = 1 << 40;
 
 /// Returns the client that verifies a region after healing. Each region has its own, because a
 /// session runs operations sequentially and one stuck region would block the others.
 pub(super) const fn verification_client(region: RegionId) -> ClientId {
-    ClientId::new(OWN_CLIENTS + region.get())
+    ClientId::new(FIRST_VERIFICATION_CLIENT + region.get())
 }
 
 /// The operations of all clients of a run.
@@ -53,9 +53,9 @@ impl ClientHistory {
     }
 
     /// Counts the outcomes of workload operations, excluding the verification clients.
-    pub(super) fn endings(&self) -> OutcomeCounts {
-        let mut endings = OutcomeCounts::default();
-        let mut given_up: BTreeSet<(ClientId, OperationId)> = BTreeSet::new();
+    pub(super) fn outcomes(&self) -> OutcomeCounts {
+        let mut outcomes = OutcomeCounts::default();
+        let mut timed_out: BTreeSet<(ClientId, OperationId)> = BTreeSet::new();
         for event in &self.history.events {
             if let HistoryEvent::Returned {
                 client,
@@ -63,18 +63,18 @@ impl ClientHistory {
                 state,
                 ..
             } = event
-                && client.get() < OWN_CLIENTS
+                && client.get() < FIRST_VERIFICATION_CLIENT
             {
                 let id = (*client, *operation);
-                endings.late += u64::from(given_up.remove(&id));
-                endings.acknowledged += u64::from(matches!(state, OperationState::Done { .. }));
+                outcomes.late += u64::from(timed_out.remove(&id));
+                outcomes.acknowledged += u64::from(matches!(state, OperationState::Done { .. }));
                 if matches!(state, OperationState::Unknown { .. }) {
-                    endings.unknown += 1;
-                    given_up.insert(id);
+                    outcomes.unknown += 1;
+                    timed_out.insert(id);
                 }
             }
         }
-        endings
+        outcomes
     }
 }
 
@@ -155,7 +155,7 @@ pub(super) mod tests {
 
     #[test]
     fn late_response_also_counts_as_unknown() {
-        let endings = client_history(Some(30)).endings();
+        let outcomes = client_history(Some(30)).outcomes();
         let acknowledged = 1;
         let (unknown, late) = (1, 1);
         let wanted = OutcomeCounts {
@@ -163,8 +163,8 @@ pub(super) mod tests {
             unknown,
             late,
         };
-        assert_eq!(endings, wanted);
-        assert_eq!(client_history(None).endings().late, 0);
+        assert_eq!(outcomes, wanted);
+        assert_eq!(client_history(None).outcomes().late, 0);
     }
 
     #[test]
@@ -177,12 +177,15 @@ pub(super) mod tests {
             (Some(30), None, false),
         ] {
             let mut client_history = client_history(late);
-            let before = client_history.endings();
+            let before = client_history.outcomes();
             client_history.add(read(Bytes::from_static(b"k"), value, at(50)));
-            assert_eq!(client_history.endings(), before);
+            assert_eq!(client_history.outcomes(), before);
             let history =
-                linearizability::History::new(client_history.operations().expect("whole"));
-            let report = check(&history.expect("a history"), Budget::default());
+                linearizability::History::new(client_history.operations().expect("complete"));
+            let report = check(
+                &history.expect("history should be valid"),
+                Budget::default(),
+            );
             let is_linearizable = matches!(report.verdict, Verdict::Linearizable { .. });
             assert_eq!(is_linearizable, is_good, "{late:?} {value:?}");
         }

@@ -18,9 +18,9 @@ use cluster::{HostEvent, Observed};
 pub(crate) struct SoakMetrics {
     /// The region for which time with a leader is measured.
     first: RegionId,
-    leading: BTreeSet<StoreId>,
+    leaders: BTreeSet<StoreId>,
     since: VirtualTime,
-    led_us: u64,
+    leader_us: u64,
     elections: BTreeMap<(RegionId, Term), Election>,
     /// Splits that some stores have not applied yet, by the region's version after the split.
     splits: BTreeMap<(RegionId, u64), PendingSplit>,
@@ -58,12 +58,12 @@ struct Election {
 
 impl SoakMetrics {
     /// Creates metrics for a cluster whose first region is `first`.
-    pub(crate) const fn of(first: RegionId) -> Self {
+    pub(crate) const fn new(first: RegionId) -> Self {
         Self {
             first,
-            leading: BTreeSet::new(),
+            leaders: BTreeSet::new(),
             since: VirtualTime::ZERO,
-            led_us: 0,
+            leader_us: 0,
             elections: BTreeMap::new(),
             splits: BTreeMap::new(),
             children: BTreeSet::new(),
@@ -77,7 +77,7 @@ impl SoakMetrics {
     }
 
     /// Records new events, which must be in order.
-    pub(crate) fn take(&mut self, observed: &[Observed]) {
+    pub(crate) fn record(&mut self, observed: &[Observed]) {
         for Observed {
             store,
             at,
@@ -86,23 +86,23 @@ impl SoakMetrics {
         } in observed
         {
             match host_event {
-                HostEvent::Fact(fact) => self.fact(*store, fact, *at),
-                HostEvent::Down => self.leads(*store, false, *at),
+                HostEvent::Fact(fact) => self.record_fact(*store, fact, *at),
+                HostEvent::Down => self.set_leader(*store, false, *at),
                 _ => {}
             }
         }
     }
 
-    fn fact(&mut self, store: StoreId, fact: &Fact, at: VirtualTime) {
+    fn record_fact(&mut self, store: StoreId, fact: &Fact, at: VirtualTime) {
         match &fact.body {
             FactBody::Raft(RaftFact::RoleChanged { role, term, .. }) => {
                 if fact.region == self.first {
-                    self.leads(store, *role == Role::Leader, at);
+                    self.set_leader(store, *role == Role::Leader, at);
                 }
-                self.role(store, fact.region, *role, *term);
+                self.record_role(store, fact.region, *role, *term);
             }
             FactBody::RegionChanged { region, by, .. } => match by {
-                RegionChange::Split => self.split(store, region),
+                RegionChange::Split => self.record_split(store, region),
                 RegionChange::Snapshot => self.counts.snapshots += 1,
                 RegionChange::Membership => {}
             },
@@ -111,7 +111,7 @@ impl SoakMetrics {
         }
     }
 
-    fn role(&mut self, store: StoreId, region: RegionId, role: Role, term: Term) {
+    fn record_role(&mut self, store: StoreId, region: RegionId, role: Role, term: Term) {
         let election = self.elections.entry((region, term)).or_default();
         match role {
             Role::Candidate => {
@@ -119,7 +119,7 @@ impl SoakMetrics {
             }
             Role::Leader => {
                 election.is_won = true;
-                let pending = self.splits.iter_mut().filter(|((of, _), _)| *of == region);
+                let pending = self.splits.iter_mut().filter(|((id, _), _)| *id == region);
                 pending.for_each(|(_, split)| split.had_election = true);
             }
             Role::Follower | Role::PreCandidate => {}
@@ -129,8 +129,8 @@ impl SoakMetrics {
     /// Records a split applied by a store. The store reports both halves, but only the one that
     /// keeps the region ID is tracked, since the new region's first election is not a leader
     /// change.
-    fn split(&mut self, store: StoreId, region: &Region) {
-        let is_known = self.elections.keys().any(|(of, _)| *of == region.id);
+    fn record_split(&mut self, store: StoreId, region: &Region) {
+        let is_known = self.elections.keys().any(|(id, _)| *id == region.id);
         let key = (region.id, region.epoch.version);
         if !is_known {
             self.children.insert(key);
@@ -157,30 +157,30 @@ impl SoakMetrics {
         self.counts
     }
 
-    fn leads(&mut self, store: StoreId, leads: bool, at: VirtualTime) {
+    fn set_leader(&mut self, store: StoreId, is_leader: bool, at: VirtualTime) {
         self.advance_to(at);
-        if leads {
-            self.leading.insert(store);
+        if is_leader {
+            self.leaders.insert(store);
         } else {
-            self.leading.remove(&store);
+            self.leaders.remove(&store);
         }
     }
 
     fn advance_to(&mut self, at: VirtualTime) {
-        if !self.leading.is_empty() {
-            self.led_us += at.since(self.since);
+        if !self.leaders.is_empty() {
+            self.leader_us += at.since(self.since);
         }
         self.since = self.since.max(at);
     }
 
     /// The time with a leader until `now`, in microseconds.
-    pub(crate) fn led_us(&self, now: VirtualTime) -> u64 {
-        let last = if self.leading.is_empty() {
+    pub(crate) fn leader_us(&self, now: VirtualTime) -> u64 {
+        let last = if self.leaders.is_empty() {
             0
         } else {
             now.since(self.since)
         };
-        self.led_us + last
+        self.leader_us + last
     }
 
     /// Terms with two or more candidates and no leader.
@@ -203,7 +203,7 @@ mod tests {
 
     use super::*;
 
-    fn seen(store: u64, ms: u64, host_event: HostEvent) -> Observed {
+    fn observed(store: u64, ms: u64, host_event: HostEvent) -> Observed {
         Observed {
             store: StoreId::new(store),
             at: VirtualTime::new(ms * 1_000),
@@ -225,25 +225,25 @@ mod tests {
             region: RegionId::new(1),
             body,
         };
-        seen(store, ms, HostEvent::Fact(fact))
+        observed(store, ms, HostEvent::Fact(fact))
     }
 
     #[test]
     fn leader_time_counts_overlap_once_and_ends_on_crash() {
-        let mut metrics = SoakMetrics::of(RegionId::new(1));
-        metrics.take(&[
+        let mut metrics = SoakMetrics::new(RegionId::new(1));
+        metrics.record(&[
             role(1, 10, Role::Leader, 1),
             role(2, 20, Role::Leader, 2),
             role(1, 30, Role::Follower, 2),
-            seen(2, 50, HostEvent::Down),
+            observed(2, 50, HostEvent::Down),
         ]);
-        assert_eq!(metrics.led_us(VirtualTime::new(90_000)), 40_000);
+        assert_eq!(metrics.leader_us(VirtualTime::new(90_000)), 40_000);
     }
 
     #[test]
     fn split_vote_needs_two_candidates_and_no_leader() {
-        let mut metrics = SoakMetrics::of(RegionId::new(1));
-        metrics.take(&[
+        let mut metrics = SoakMetrics::new(RegionId::new(1));
+        metrics.record(&[
             role(1, 10, Role::Candidate, 1),
             role(2, 11, Role::Candidate, 1),
             role(1, 20, Role::Candidate, 2),
@@ -281,13 +281,13 @@ mod tests {
             region,
             body,
         };
-        seen(store, ms, HostEvent::Fact(fact))
+        observed(store, ms, HostEvent::Fact(fact))
     }
 
     #[test]
     fn election_counts_only_during_pending_split() {
         let counts = |elected_ms: u64| {
-            let mut metrics = SoakMetrics::of(RegionId::new(1));
+            let mut metrics = SoakMetrics::new(RegionId::new(1));
             let mut seen = vec![
                 role(1, 10, Role::Leader, 1),
                 role(2, elected_ms, Role::Leader, 2),
@@ -296,7 +296,7 @@ mod tests {
                 split(3, 40),
             ];
             seen.sort_by_key(|observed| observed.at);
-            metrics.take(&seen);
+            metrics.record(&seen);
             metrics.regions()
         };
         for (elected_ms, changes) in [(15, 0), (25, 1), (35, 1), (45, 0)] {

@@ -20,7 +20,7 @@ mod metrics;
 mod profile;
 mod rare;
 mod report;
-mod small;
+mod shrunk;
 mod store;
 mod totals;
 
@@ -32,7 +32,7 @@ pub use failure::Failure;
 pub use profile::Profile;
 pub use rare::RareEvent;
 pub use report::{Activity, SeedReport};
-pub use small::{Small, shrink};
+pub use shrunk::{ShrunkFailure, shrink};
 pub use totals::{ActivityTotals, Totals};
 
 pub(crate) use metrics::SoakMetrics;
@@ -65,15 +65,15 @@ impl InjectedBug {
     #[must_use]
     pub fn runs_in(&self, profile: Profile) -> bool {
         profile.has_groups() && self.raft.is_some()
-            || profile.has_stores() && self.can_be_in(Profile::Store)
-            || profile.has_regions() && self.can_be_in(Profile::MultiRaft)
+            || profile.has_stores() && self.applies_to(Profile::Store)
+            || profile.has_regions() && self.applies_to(Profile::MultiRaft)
     }
 
     /// Whether the bug applies to the stores or the scheduler of this profile. A single-region
     /// cluster has no scheduler.
-    fn can_be_in(&self, profile: Profile) -> bool {
-        self.rule_registries.stores.knows(self.name)
-            || profile == Profile::MultiRaft && self.rule_registries.scheduler.knows(self.name)
+    fn applies_to(&self, profile: Profile) -> bool {
+        self.rule_registries.stores.contains(self.name)
+            || profile == Profile::MultiRaft && self.rule_registries.scheduler.contains(self.name)
     }
 }
 
@@ -85,7 +85,7 @@ const BUG_SEARCH_MESSAGES: u64 = 4_000;
 #[must_use]
 pub fn run(seed: u64, profile: Profile, bug: Option<InjectedBug>) -> SeedReport {
     let mut report = SeedReport::new(seed);
-    let is_wanted = |cluster| bug.is_none_or(|bug| bug.can_be_in(cluster));
+    let is_wanted = |cluster| bug.is_none_or(|bug| bug.applies_to(cluster));
     if profile.has_stores() && is_wanted(Profile::Store) {
         store::run(seed, Profile::Store, bug, &mut report);
     }
@@ -94,23 +94,23 @@ pub fn run(seed: u64, profile: Profile, bug: Option<InjectedBug>) -> SeedReport 
     }
     if profile.has_groups() {
         match bug.map(|bug| bug.raft) {
-            None => group(seed, None, &mut report),
-            Some(Some(raft)) => group(seed, Some(raft), &mut report),
+            None => run_group(seed, None, &mut report),
+            Some(Some(raft)) => run_group(seed, Some(raft), &mut report),
             Some(None) => {}
         }
     }
     report
 }
 
-fn group(seed: u64, bug: Option<InjectedRaftBug>, report: &mut SeedReport) {
-    match trial::run(&small::group_of(seed, bug)) {
+fn run_group(seed: u64, bug: Option<InjectedRaftBug>, report: &mut SeedReport) {
+    match trial::run(&shrunk::group_trial(seed, bug)) {
         Ok(outcome) => report.add_group(&outcome),
-        Err(failure) => report.fail(Failure::of_group(&failure)),
+        Err(failure) => report.fail(Failure::from_group_failure(&failure)),
     }
 }
 
 /// Consecutive seeds use different dialects.
-fn preset_of(seed: u64) -> Preset {
+fn preset_for_seed(seed: u64) -> Preset {
     let all = Preset::ALL;
     let nth = seed % u64::try_from(all.len()).unwrap_or(1);
     usize::try_from(nth).map_or(all[0], |nth| all[nth])

@@ -61,10 +61,10 @@ impl Profile {
     #[must_use]
     pub fn has_fault(self, kind: FaultKind) -> bool {
         let by_groups = FaultKind::BASIC.contains(&kind)
-            || FaultKind::OF_HOSTS.contains(&kind)
-            || FaultKind::OF_GROUPS.contains(&kind);
+            || FaultKind::HOST_FAULTS.contains(&kind)
+            || FaultKind::GROUP_FAULTS.contains(&kind);
         let by_regions = kind != FaultKind::SnapshotCrash;
-        let by_stores = by_regions && !FaultKind::OF_REGIONS.contains(&kind);
+        let by_stores = by_regions && !FaultKind::REGION_FAULTS.contains(&kind);
         self.has_groups() && by_groups
             || self.has_stores() && by_stores
             || self.has_regions() && by_regions

@@ -90,7 +90,7 @@ events! {
 impl RareEvent {
     /// Whether this event can occur in runs of `profile`.
     #[must_use]
-    pub const fn is_of(self, profile: Profile) -> bool {
+    pub const fn applies_to(self, profile: Profile) -> bool {
         match self.scope() {
             Scope::Everywhere => profile.has_clients() || profile.has_groups(),
             Scope::Clients => profile.has_clients(),

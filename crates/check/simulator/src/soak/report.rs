@@ -51,12 +51,12 @@ impl SeedReport {
 
     /// Creates a report for a panic outside the stores, which indicates a simulator bug.
     #[must_use]
-    pub fn panicked(seed: u64, profile: Profile, words: &str) -> Self {
+    pub fn panicked(seed: u64, profile: Profile, message: &str) -> Self {
         let mut report = Self::new(seed);
         report.fail(Failure {
             seed,
             profile,
-            what: format!("the simulator panicked: {words}"),
+            what: format!("the simulator panicked: {message}"),
             trace: Vec::new(),
         });
         report
@@ -93,19 +93,19 @@ impl SeedReport {
         self.events += outcome.events;
         let activity = Activity {
             virtual_us: outcome.faults_us + outcome.settled_us,
-            leader_us: outcome.led_us,
+            leader_us: outcome.leader_us,
             acknowledged: outcome.requests_done,
         };
         self.activity.insert(Profile::Raft, activity);
         self.count_faults(&outcome.effective_faults);
         self.add_counts(&outcome.counts, outcome.split_votes, outcome.entries_lost);
         self.count_event(RareEvent::SnapshotInstall, outcome.counts.snapshots);
-        self.add_members(&outcome.counts);
+        self.add_membership_counts(&outcome.counts);
         self.run_hash = outcome.run_hash;
     }
 
     /// Counts the events specific to runs with membership changes.
-    pub(super) fn add_members(&mut self, counts: &Counts) {
+    pub(super) fn add_membership_counts(&mut self, counts: &Counts) {
         for (event, times) in [
             (RareEvent::JointPhase, counts.joint_phases),
             (RareEvent::JointLeaderChange, counts.joint_leader_changes),

@@ -14,7 +14,7 @@ fn all_profile_sums_individual_profiles() {
     let parts = [Profile::Store, Profile::MultiRaft, Profile::Raft];
     let parts = parts.map(|profile| run(10, profile, None));
     let all = run(10, Profile::All, None);
-    let sum = |of: fn(&SeedReport) -> u64| parts.iter().map(of).sum::<u64>();
+    let sum = |field: fn(&SeedReport) -> u64| parts.iter().map(field).sum::<u64>();
     assert_eq!(all.events, sum(|part| part.events));
     let activity = parts.iter().flat_map(|part| part.activity.clone());
     assert_eq!(all.activity, activity.collect());
@@ -51,20 +51,24 @@ fn injected_raft_bug_reports_failure_and_trace() {
     );
 }
 
-static MUTE: raftstore::Rules = raftstore::Rules {
+static DROPS_VOTE_REQUESTS: raftstore::Rules = raftstore::Rules {
     is_sent: |kind| kind != types::raft::MessageKind::RequestVote,
     ..raftstore::CORRECT
 };
-static CREDULOUS: scheduler::rules::Rules = scheduler::rules::Rules {
+static ACCEPTS_STALE_HEARTBEATS: scheduler::rules::Rules = scheduler::rules::Rules {
     check_heartbeat: |_| scheduler::rules::HeartbeatVerdict::Fresh,
     ..scheduler::rules::CORRECT
 };
 pub(super) const REGISTRIES: RuleRegistries = RuleRegistries {
-    stores: raftstore::RuleRegistry::new(|name| (name == "mute").then_some(&MUTE)),
-    scheduler: raftstore::RuleRegistry::new(|name| (name == "believes").then_some(&CREDULOUS)),
+    stores: raftstore::RuleRegistry::new(|name| {
+        (name == "drops_votes").then_some(&DROPS_VOTE_REQUESTS)
+    }),
+    scheduler: raftstore::RuleRegistry::new(|name| {
+        (name == "accepts_stale").then_some(&ACCEPTS_STALE_HEARTBEATS)
+    }),
 };
 
-pub(super) fn of_machines(name: &'static str) -> InjectedBug {
+pub(super) fn registry_bug(name: &'static str) -> InjectedBug {
     InjectedBug {
         name,
         raft: None,
@@ -74,7 +78,7 @@ pub(super) fn of_machines(name: &'static str) -> InjectedBug {
 
 #[test]
 fn store_bug_fails_clusters_and_skips_raw_groups() {
-    let bug = of_machines("mute");
+    let bug = registry_bug("drops_votes");
     for profile in [Profile::Store, Profile::MultiRaft] {
         assert_eq!(run(3, profile, None).failures, []);
         let report = run(3, profile, Some(bug));
@@ -84,7 +88,7 @@ fn store_bug_fails_clusters_and_skips_raw_groups() {
         assert!(failure.what.starts_with("R17"), "{failure}");
         assert_eq!(
             failure.command(Some(bug.name)),
-            format!("cargo xtask soak --seeds 3..4 --profile {profile} --trace --rule mute")
+            format!("cargo xtask soak --seeds 3..4 --profile {profile} --trace --rule drops_votes")
         );
     }
     assert_eq!(run(3, Profile::Raft, Some(bug)).events, 0);
@@ -93,7 +97,7 @@ fn store_bug_fails_clusters_and_skips_raw_groups() {
 
 #[test]
 fn scheduler_bug_runs_only_in_multiraft() {
-    let bug = of_machines("believes");
+    let bug = registry_bug("accepts_stale");
     assert_ne!(run(0, Profile::MultiRaft, Some(bug)).events, 0);
     assert_eq!(run(0, Profile::Store, Some(bug)).events, 0);
     assert_eq!(run(0, Profile::Raft, Some(bug)).events, 0);
@@ -105,20 +109,20 @@ fn runs_in_matches_profiles_that_use_the_rule() {
         |bug: InjectedBug| Vec::from_iter(Profile::VARIANTS.iter().map(|it| bug.runs_in(*it)));
     // In the order of profiles: store, raft, multiraft, page, all.
     assert_eq!(
-        runs_in(of_machines("mute")),
+        runs_in(registry_bug("drops_votes")),
         [true, false, true, false, true]
     );
     assert_eq!(
-        runs_in(of_machines("believes")),
+        runs_in(registry_bug("accepts_stale")),
         [false, false, true, false, true]
     );
-    assert_eq!(runs_in(of_machines("nobody's")), [false; 5]);
-    let of_raft = InjectedBug {
+    assert_eq!(runs_in(registry_bug("unknown")), [false; 5]);
+    let raft_bug = InjectedBug {
         raft: Some(InjectedRaftBug {
             preset: Preset::Etcd,
             rules: &raft::CORRECT,
         }),
-        ..of_machines("nobody's")
+        ..registry_bug("unknown")
     };
-    assert_eq!(runs_in(of_raft), [false, true, false, false, true]);
+    assert_eq!(runs_in(raft_bug), [false, true, false, false, true]);
 }

@@ -76,7 +76,7 @@ impl Totals {
         let faults = FaultKind::VARIANTS.iter();
         let faults = faults.filter(|kind| profile.has_fault(**kind));
         let rare = RareEvent::VARIANTS.iter();
-        let rare = rare.filter(|event| event.is_of(profile));
+        let rare = rare.filter(|event| event.applies_to(profile));
         Self {
             profile,
             seeds: 0,

@@ -7,8 +7,8 @@ use std::ops::Range;
 
 use cluster::sim::SimulationConfig;
 use scenarios::{
-    Missed, Sim, SplitBy, come_back_over_slow_links, fill_the_leaders_disk, leader,
-    leave_the_leader_one_follower, split_in_the_midst_of_a_move,
+    Missed, Sim, SplitBy, fill_leader_disk, leader, limit_leader_to_one_follower,
+    restart_over_slow_links, split_during_move,
 };
 use types::{settings::TABLE, time::VirtualTime};
 
@@ -16,15 +16,20 @@ const SEEDS: Range<u64> = 1..3;
 /// Seeds for `cargo xtask test --all`.
 const MORE_SEEDS: Range<u64> = 3..6;
 
-mod a_store_that_comes_back_over_slow_links {
+mod restart_over_slow_link {
     use super::*;
 
     /// Asserts that the follower catches up within `timeout_ms`, that no election starts, and
     /// that clients make progress.
-    fn demand(seeds: Range<u64>, change: &[(&str, &str)], missed: Missed, timeout_ms: u64) {
+    fn assert_catches_up(
+        seeds: Range<u64>,
+        overrides: &[(&str, &str)],
+        missed: Missed,
+        timeout_ms: u64,
+    ) {
         for seed in seeds {
-            let found = come_back_over_slow_links(seed, change, missed);
-            let context = format!("seed {seed}, {change:?}, {missed:?}: {found:?}");
+            let found = restart_over_slow_links(seed, overrides, missed);
+            let context = format!("seed {seed}, {overrides:?}, {missed:?}: {found:?}");
             let in_time = found.caught_up_ms.is_some_and(|ms| ms < timeout_ms);
             assert!(in_time, "{context}");
             assert_eq!(found.terms, 0, "{context}");
@@ -32,98 +37,98 @@ mod a_store_that_comes_back_over_slow_links {
         }
     }
 
-    const MANY: Missed = Missed {
+    const MANY_VALUES: Missed = Missed {
         values: 60,
         bytes: 3_000,
     };
 
-    fn by_entries(seeds: &Range<u64>) {
+    fn check_log_catch_up(seeds: &Range<u64>) {
         for preset in ["tinykv", "mit6824", "etcd"] {
-            let change = [("preset", preset), ("max_raft_state_bytes", "0")];
-            demand(seeds.clone(), &change, MANY, 10_000);
+            let overrides = [("preset", preset), ("max_raft_state_bytes", "0")];
+            assert_catches_up(seeds.clone(), &overrides, MANY_VALUES, 10_000);
         }
     }
 
-    fn by_snapshot(seeds: &Range<u64>) {
+    fn check_snapshot_catch_up(seeds: &Range<u64>) {
         for bytes in ["1048576", "20000"] {
-            let change = [("log_gc_entries", "10"), ("snapshot_chunk_bytes", bytes)];
-            demand(seeds.clone(), &change, MANY, 30_000);
+            let overrides = [("log_gc_entries", "10"), ("snapshot_chunk_bytes", bytes)];
+            assert_catches_up(seeds.clone(), &overrides, MANY_VALUES, 30_000);
         }
     }
 
-    fn by_one_value(seeds: &Range<u64>) {
+    fn check_large_value_catch_up(seeds: &Range<u64>) {
         let one = Missed {
             values: 1,
             bytes: 1 << 20,
         };
         for preset in ["tinykv", "mit6824", "etcd"] {
-            let change = [("preset", preset), ("max_raft_state_bytes", "0")];
-            demand(seeds.clone(), &change, one, 60_000);
+            let overrides = [("preset", preset), ("max_raft_state_bytes", "0")];
+            assert_catches_up(seeds.clone(), &overrides, one, 60_000);
             for limit in ["1000", "100000"] {
-                let change = [
+                let overrides = [
                     ("preset", preset),
                     ("log_gc_entries", "1"),
                     ("max_raft_state_bytes", limit),
                 ];
-                demand(seeds.clone(), &change, one, 60_000);
+                assert_catches_up(seeds.clone(), &overrides, one, 60_000);
             }
         }
     }
 
     #[test]
     fn catches_up_from_log() {
-        by_entries(&SEEDS);
+        check_log_catch_up(&SEEDS);
     }
 
     #[test]
     fn catches_up_from_single_or_chunked_snapshot() {
-        by_snapshot(&SEEDS);
+        check_snapshot_catch_up(&SEEDS);
     }
 
     #[test]
     fn catches_up_with_one_megabyte_value() {
-        by_one_value(&(1..2));
+        check_large_value_catch_up(&(1..2));
     }
 
     #[test]
     #[ignore = "further seeds"]
     fn catches_up_on_more_seeds() {
-        by_entries(&MORE_SEEDS);
-        by_snapshot(&MORE_SEEDS);
-        by_one_value(&(2..6));
+        check_log_catch_up(&MORE_SEEDS);
+        check_snapshot_catch_up(&MORE_SEEDS);
+        check_large_value_catch_up(&(2..6));
     }
 }
 
 #[test]
 fn leader_with_full_disk_is_replaced_once() {
-    fill_disks(&SEEDS);
+    check_full_leader_disk(&SEEDS);
 }
 
 #[test]
 fn leader_reaching_one_follower_is_replaced() {
-    leave_one_follower(&SEEDS);
+    check_leader_with_one_follower(&SEEDS);
 }
 
 #[test]
 fn split_during_move_leaves_no_extra_replica() {
-    split_and_move(&(1..2));
+    check_split_during_move(&(1..2));
 }
 
 #[test]
 #[ignore = "further seeds"]
 fn stays_available_on_more_seeds() {
-    fill_disks(&MORE_SEEDS);
-    leave_one_follower(&MORE_SEEDS);
-    split_and_move(&(2..4));
+    check_full_leader_disk(&MORE_SEEDS);
+    check_leader_with_one_follower(&MORE_SEEDS);
+    check_split_during_move(&(2..4));
 }
 
-fn fill_disks(seeds: &Range<u64>) {
+fn check_full_leader_disk(seeds: &Range<u64>) {
     for preset in ["tinykv", "mit6824", "etcd"] {
         for reads in ["log", "lease"] {
             for seed in seeds.clone() {
-                let change = [("preset", preset), ("read_mode", reads)];
-                let (served_ms, stays) = fill_the_leaders_disk(seed, &change);
-                let context = format!("seed {seed}, {change:?}: {served_ms:?}");
+                let overrides = [("preset", preset), ("read_mode", reads)];
+                let (served_ms, stays) = fill_leader_disk(seed, &overrides);
+                let context = format!("seed {seed}, {overrides:?}: {served_ms:?}");
                 assert!(served_ms.is_some_and(|ms| ms < 10_000), "{context}");
                 assert!(stays, "{context}");
             }
@@ -131,24 +136,24 @@ fn fill_disks(seeds: &Range<u64>) {
     }
 }
 
-fn leave_one_follower(seeds: &Range<u64>) {
+fn check_leader_with_one_follower(seeds: &Range<u64>) {
     for preset in ["tinykv", "mit6824", "etcd"] {
         for seed in seeds.clone() {
-            let change = [("preset", preset), ("read_mode", "lease")];
-            let served_ms = leave_the_leader_one_follower(seed, &change);
+            let overrides = [("preset", preset), ("read_mode", "lease")];
+            let served_ms = limit_leader_to_one_follower(seed, &overrides);
             let in_time = served_ms.is_some_and(|ms| ms < 30_000);
             assert!(in_time, "seed {seed}, {preset}: {served_ms:?}");
         }
     }
 }
 
-fn split_and_move(seeds: &Range<u64>) {
+fn check_split_during_move(seeds: &Range<u64>) {
     for by in [SplitBy::Leader, SplitBy::Scheduler] {
         for via_learner in ["off", "on"] {
             for after_ms in [10, 54, 100, 150, 200, 270, 500] {
-                let change = [("via_learner", via_learner)];
+                let overrides = [("via_learner", via_learner)];
                 for seed in seeds.clone() {
-                    let found = split_in_the_midst_of_a_move(seed, after_ms, by, &change);
+                    let found = split_during_move(seed, after_ms, by, &overrides);
                     let context = format!("{seed} {by:?} {via_learner} {after_ms}: {found:?}");
                     assert!(found.iter().all(|peers| *peers == 3), "{context}");
                 }
@@ -158,7 +163,7 @@ fn split_and_move(seeds: &Range<u64>) {
 }
 
 /// A portable seeded RNG. Returns a number less than `below`.
-fn draw(state: &mut u64, below: u64) -> u64 {
+fn random_below(state: &mut u64, below: u64) -> u64 {
     *state = state
         .wrapping_mul(6_364_136_223_846_793_005)
         .wrapping_add(1_442_695_040_888_963_407);
@@ -182,20 +187,20 @@ fn settings_without_warning_elect_leader() {
         "disk_ms_max",
         "read_mode",
     ];
-    let (mut state, mut silent, mut warned) = (7, 0, 0);
+    let (mut state, mut unwarned, mut warned) = (7, 0, 0);
     for nth in 0..400 {
         let mut config = SimulationConfig::without_faults(nth);
         let settings = &mut config.cluster.settings;
         for name in names {
-            if draw(&mut state, 3) > 0 {
+            if random_below(&mut state, 3) > 0 {
                 continue;
             }
             let spec = TABLE.iter().find(|spec| spec.name == name);
-            let spec = spec.expect("a setting");
+            let spec = spec.expect("unknown setting");
             // Use a log-uniform distribution, so that small values are as likely as large ones.
             let bits = 64 - (spec.max() - spec.min()).leading_zeros();
-            let bits = draw(&mut state, u64::from(bits) + 1);
-            let value = spec.min() + draw(&mut state, 1 << bits);
+            let bits = random_below(&mut state, u64::from(bits) + 1);
+            let value = spec.min() + random_below(&mut state, 1 << bits);
             // Values that conflict with other settings are rejected.
             drop(settings.set(name, &value.min(spec.max()).to_string()));
         }
@@ -203,7 +208,7 @@ fn settings_without_warning_elect_leader() {
             warned += 1;
             continue;
         }
-        silent += 1;
+        unwarned += 1;
         let settings = *settings;
         let mut sim = Sim::new(config);
         sim.conductor_mut().stop_recording();
@@ -215,30 +220,30 @@ fn settings_without_warning_elect_leader() {
         assert!(has_leader, "run {nth}: {settings:?}");
     }
     assert!(
-        silent > 100 && warned > 50,
-        "{silent} silent, {warned} warned"
+        unwarned > 100 && warned > 50,
+        "{unwarned} without a warning, {warned} with one"
     );
 }
 
-mod a_snapshot_over_a_slow_link {
+mod snapshot_over_slow_link {
     use types::time::ClockRate;
 
     use super::{
-        draw,
-        slow_snapshot::{Trip, measure_catch_up},
+        random_below,
+        slow_snapshot::{Transfer, measure_catch_up},
     };
 
     /// Fixed allowance for latency, disk writes and the next heartbeat.
-    const USUAL_MS: u64 = 1_000;
+    const SLACK_MS: u64 = 1_000;
     /// The bandwidth of the slowest link, in bytes per millisecond.
-    const SLOWEST: u64 = 5;
+    const MIN_BYTES_PER_MS: u64 = 5;
 
     #[test]
     fn completes_under_maximum_clock_drift() {
-        let rates = [ClockRate::HALF, ClockRate::TRUE, ClockRate::DOUBLE];
+        let rates = [ClockRate::HALF, ClockRate::NORMAL, ClockRate::DOUBLE];
         for (seed, clocks) in (0..).zip(rates.iter().flat_map(|a| rates.map(|b| (*a, b)))) {
             for preset in ["tinykv", "etcd", "mit6824"] {
-                let trip = Trip {
+                let transfer = Transfer {
                     seed,
                     preset,
                     regions: 1,
@@ -247,46 +252,47 @@ mod a_snapshot_over_a_slow_link {
                     written_percent: 13,
                     clocks,
                 };
-                let arrival = measure_catch_up(&trip);
-                let limit_ms = 2 * arrival.needed_ms + USUAL_MS;
-                let is_in_time = arrival.level_ms.is_some_and(|ms| ms <= limit_ms);
-                assert!(is_in_time, "{trip}, {clocks:?}: {arrival}");
+                let result = measure_catch_up(&transfer);
+                let limit_ms = 2 * result.needed_ms + SLACK_MS;
+                let is_in_time = result.caught_up_ms.is_some_and(|ms| ms <= limit_ms);
+                assert!(is_in_time, "{transfer}, {clocks:?}: {result}");
             }
         }
     }
 
     /// Runs with log-uniformly distributed bandwidths and random write loads.
-    fn arrive_in_time(preset: &'static str, regions: usize, log_gc_entries: u64, runs: u64) {
+    fn check_transfer_time(preset: &'static str, regions: usize, log_gc_entries: u64, runs: u64) {
         let mut state = 32;
         let mut late = Vec::new();
         for seed in 0..runs {
-            let scale = 1 << draw(&mut state, 5);
-            let trip = Trip {
+            let scale = 1 << random_below(&mut state, 5);
+            let transfer = Transfer {
                 seed,
                 preset,
                 regions,
                 log_gc_entries,
-                bytes_per_ms: SLOWEST * scale + draw(&mut state, SLOWEST * scale),
-                written_percent: draw(&mut state, 45),
-                clocks: (ClockRate::TRUE, ClockRate::TRUE),
+                bytes_per_ms: MIN_BYTES_PER_MS * scale
+                    + random_below(&mut state, MIN_BYTES_PER_MS * scale),
+                written_percent: random_below(&mut state, 45),
+                clocks: (ClockRate::NORMAL, ClockRate::NORMAL),
             };
-            let arrival = measure_catch_up(&trip);
+            let result = measure_catch_up(&transfer);
             let is_in_time = |ms: Option<u64>, needed_ms: u64| {
-                ms.is_some_and(|ms| ms <= 2 * needed_ms + USUAL_MS)
+                ms.is_some_and(|ms| ms <= 2 * needed_ms + SLACK_MS)
             };
             // Client writes use part of the bandwidth. Without compaction, the follower receives
             // them all as entries, interleaved with the regions that are still catching up.
-            let with_writes_ms = arrival.needed_ms * 100 / (100 - trip.written_percent);
+            let with_writes_ms = result.needed_ms * 100 / (100 - transfer.written_percent);
             let is_by_snapshot = log_gc_entries > 0;
             let first_ms = if is_by_snapshot {
-                arrival.needed_ms
+                result.needed_ms
             } else {
                 with_writes_ms
             };
-            let has_arrived = is_in_time(arrival.took_ms, first_ms);
-            let is_level = is_in_time(arrival.level_ms, with_writes_ms);
-            if !has_arrived || !is_level || arrival.terms > 0 {
-                late.push(format!("{trip}: {arrival}"));
+            let has_arrived = is_in_time(result.took_ms, first_ms);
+            let is_caught_up = is_in_time(result.caught_up_ms, with_writes_ms);
+            if !has_arrived || !is_caught_up || result.terms > 0 {
+                late.push(format!("{transfer}: {result}"));
             }
         }
         assert!(late.is_empty(), "{late:#?}");
@@ -295,26 +301,26 @@ mod a_snapshot_over_a_slow_link {
     #[test]
     fn takes_at_most_twice_the_transfer_time() {
         for preset in ["mit6824", "tinykv", "etcd"] {
-            arrive_in_time(preset, 1, 10, 12);
+            check_transfer_time(preset, 1, 10, 12);
         }
     }
 
-    fn share_the_link(runs: u64) {
+    fn check_shared_link(runs: u64) {
         for preset in ["tinykv", "etcd"] {
             for log_gc_entries in [2, 0] {
-                arrive_in_time(preset, 12, log_gc_entries, runs);
+                check_transfer_time(preset, 12, log_gc_entries, runs);
             }
         }
     }
 
     #[test]
     fn shares_link_with_other_regions() {
-        share_the_link(4);
+        check_shared_link(4);
     }
 
     #[test]
     #[ignore = "further seeds"]
     fn shares_link_on_more_seeds() {
-        share_the_link(12);
+        check_shared_link(12);
     }
 }

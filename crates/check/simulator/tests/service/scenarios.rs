@@ -5,7 +5,7 @@ use cluster::{
     sim::{Simulation, SimulationConfig},
 };
 use types::{
-    action::{Acted, Action, OperationId},
+    action::{Action, ActionOutcome, OperationId},
     frame::OperationState,
     id::StoreId,
     raft::{LogIndex, Role, Term},
@@ -21,16 +21,20 @@ pub(crate) type Sim = Simulation<Server>;
 pub(crate) const TIMEOUT_MS: u64 = 300_000;
 const MINUTE_MS: u64 = 60_000;
 
-/// A cluster with default settings, except for `change`.
-pub(crate) fn cluster(seed: u64, change: &[(&str, &str)]) -> Sim {
-    busy_cluster(seed, change, None)
+/// A cluster with default settings, except for `overrides`.
+pub(crate) fn cluster(seed: u64, overrides: &[(&str, &str)]) -> Sim {
+    cluster_with_workload(seed, overrides, None)
 }
 
-fn busy_cluster(seed: u64, change: &[(&str, &str)], workload: Option<WorkloadPlan>) -> Sim {
+fn cluster_with_workload(
+    seed: u64,
+    overrides: &[(&str, &str)],
+    workload: Option<WorkloadPlan>,
+) -> Sim {
     let mut config = SimulationConfig::without_faults(seed);
-    for (name, value) in change {
+    for (name, value) in overrides {
         let settings: &mut Settings = &mut config.cluster.settings;
-        settings.set(name, value).expect("a sound setting");
+        settings.set(name, value).expect("invalid setting");
     }
     config.cluster.workload = workload;
     let mut sim = Sim::new(config);
@@ -40,7 +44,7 @@ fn busy_cluster(seed: u64, change: &[(&str, &str)], workload: Option<WorkloadPla
 
 pub(crate) fn act(sim: &mut Sim, action: Action) {
     let text = format!("{action:?}");
-    assert_eq!(sim.act(action), Ok(Acted::Done), "{text}");
+    assert_eq!(sim.act(action), Ok(ActionOutcome::Done), "{text}");
 }
 
 pub(crate) fn set(sim: &mut Sim, name: &str, value: u64) {
@@ -55,7 +59,11 @@ pub(crate) fn peer(sim: &Sim, id: StoreId) -> Option<PeerView> {
 }
 
 fn stores(sim: &Sim) -> Vec<StoreId> {
-    let running = sim.conductor().running().into_iter().map(|(id, _)| id);
+    let running = sim
+        .conductor()
+        .running_stores()
+        .into_iter()
+        .map(|(id, _)| id);
     running.filter(|id| *id != StoreId::SCHEDULER).collect()
 }
 
@@ -70,33 +78,33 @@ pub(crate) fn leader(sim: &Sim) -> Option<StoreId> {
 
 pub(crate) fn wait_for_leader(sim: &mut Sim) -> StoreId {
     assert!(sim.run_until_condition(10_000, |sim| leader(sim).is_some()));
-    leader(sim).expect("it was found")
+    leader(sim).expect("condition was met")
 }
 
 fn submit(sim: &mut Sim, command: Command) -> OperationId {
     match sim.act(Action::Submit { command, via: None }) {
-        Ok(Acted::Submitted(id)) => id,
-        other => panic!("a command was refused: {other:?}"),
+        Ok(ActionOutcome::Submitted(id)) => id,
+        other => panic!("command was rejected: {other:?}"),
     }
 }
 
 fn state(sim: &mut Sim, id: OperationId) -> OperationState {
     let operations = sim.conductor_mut().frame().operations;
     let operation = operations.into_iter().find(|operation| operation.id == id);
-    operation.expect("the operation is remembered").state
+    operation.expect("operation not in frame").state
 }
 
 /// Repeats a write of `bytes` bytes until it is acknowledged. Returns the virtual milliseconds that
 /// this took, or `None` after `timeout_ms`.
 pub(crate) fn write(sim: &mut Sim, key: &str, bytes: usize, timeout_ms: u64) -> Option<u64> {
-    let begin = sim.conductor().now();
-    let passed = |sim: &Sim| sim.conductor().now().since(begin) / 1_000;
-    while passed(sim) < timeout_ms {
+    let start = sim.conductor().now();
+    let elapsed_ms = |sim: &Sim| sim.conductor().now().since(start) / 1_000;
+    while elapsed_ms(sim) < timeout_ms {
         let id = submit(sim, Command::put(key.to_owned(), vec![b'x'; bytes]));
         let settled = |sim: &mut Sim| state(sim, id) != OperationState::Open;
-        sim.run_until_condition(timeout_ms - passed(sim), settled);
+        sim.run_until_condition(timeout_ms - elapsed_ms(sim), settled);
         if matches!(state(sim, id), OperationState::Done { .. }) {
-            return Some(passed(sim));
+            return Some(elapsed_ms(sim));
         }
     }
     None
@@ -131,7 +139,7 @@ fn count_writes(sim: &mut Sim) -> u64 {
 
 /// Measurements of a store catching up over a slow link.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Return {
+pub(crate) struct CatchUp {
     /// Milliseconds until the store applied everything committed before its restart.
     pub(crate) caught_up_ms: Option<u64>,
     /// Writes acknowledged in the minute after the restart.
@@ -149,24 +157,24 @@ pub(crate) struct Missed {
 
 /// Crashes one of three stores, writes values, and restarts the store with every link limited to
 /// 100 bytes per millisecond.
-pub(crate) fn come_back_over_slow_links(
+pub(crate) fn restart_over_slow_links(
     seed: u64,
-    change: &[(&str, &str)],
+    overrides: &[(&str, &str)],
     missed: Missed,
-) -> Return {
-    let change = [&[("stores", "3")], change].concat();
-    let mut sim = busy_cluster(seed, &change, Some(WorkloadPlan::default()));
+) -> CatchUp {
+    let overrides = [&[("stores", "3")], overrides].concat();
+    let mut sim = cluster_with_workload(seed, &overrides, Some(WorkloadPlan::default()));
     let leader = wait_for_leader(&mut sim);
     let store = stores(&sim).into_iter().find(|id| *id != leader);
-    let store = store.expect("a follower");
+    let store = store.expect("no follower");
     act(&mut sim, Action::Crash { store });
     for nth in 0..missed.values {
         let written = write(&mut sim, &format!("big{nth}"), missed.bytes, TIMEOUT_MS);
-        assert!(written.is_some(), "seed {seed}: two of three are a quorum");
+        assert!(written.is_some(), "seed {seed}: write timed out");
     }
     set(&mut sim, "bytes_per_ms", 100);
     act(&mut sim, Action::Start { store });
-    let begin = sim.conductor().now();
+    let start = sim.conductor().now();
     let goal = stores(&sim).into_iter().filter_map(|id| peer(&sim, id));
     let goal = goal.map(|view| view.hard_state.commit).max();
     let goal = goal.unwrap_or(LogIndex::ZERO);
@@ -177,17 +185,17 @@ pub(crate) fn come_back_over_slow_links(
     };
     let first = term(&sim);
     count_writes(&mut sim);
-    let is_there = |sim: &mut Sim| peer(sim, store).is_some_and(|view| view.applied >= goal);
+    let is_caught_up = |sim: &mut Sim| peer(sim, store).is_some_and(|view| view.applied >= goal);
     let mut caught_up_ms = None;
-    if sim.run_until_condition(MINUTE_MS, is_there) {
-        caught_up_ms = Some(sim.conductor().now().since(begin) / 1_000);
+    if sim.run_until_condition(MINUTE_MS, is_caught_up) {
+        caught_up_ms = Some(sim.conductor().now().since(start) / 1_000);
     }
-    sim.run_until(begin.plus(MINUTE_MS * 1_000));
+    sim.run_until(start.plus(MINUTE_MS * 1_000));
     let (writes_per_minute, terms) = (count_writes(&mut sim), term(&sim).get() - first.get());
-    if caught_up_ms.is_none() && sim.run_until_condition(TIMEOUT_MS - MINUTE_MS, is_there) {
-        caught_up_ms = Some(sim.conductor().now().since(begin) / 1_000);
+    if caught_up_ms.is_none() && sim.run_until_condition(TIMEOUT_MS - MINUTE_MS, is_caught_up) {
+        caught_up_ms = Some(sim.conductor().now().since(start) / 1_000);
     }
-    Return {
+    CatchUp {
         caught_up_ms,
         writes_per_minute,
         terms,
@@ -196,9 +204,9 @@ pub(crate) fn come_back_over_slow_links(
 
 /// Fills the leader's disk. Returns the milliseconds until a write is acknowledged, and whether a
 /// new leader then stays in place for a minute.
-pub(crate) fn fill_the_leaders_disk(seed: u64, change: &[(&str, &str)]) -> (Option<u64>, bool) {
-    let change = [&[("stores", "3")], change].concat();
-    let mut sim = cluster(seed, &change);
+pub(crate) fn fill_leader_disk(seed: u64, overrides: &[(&str, &str)]) -> (Option<u64>, bool) {
+    let overrides = [&[("stores", "3")], overrides].concat();
+    let mut sim = cluster(seed, &overrides);
     let store = wait_for_leader(&mut sim);
     let written = write(&mut sim, "before", 10, TIMEOUT_MS);
     assert!(written.is_some(), "seed {seed}");
@@ -216,9 +224,9 @@ pub(crate) fn fill_the_leaders_disk(seed: u64, change: &[(&str, &str)]) -> (Opti
 
 /// Partitions five stores so that the leader reaches only B, while B, C and D reach each other.
 /// Returns the milliseconds until a write is acknowledged.
-pub(crate) fn leave_the_leader_one_follower(seed: u64, change: &[(&str, &str)]) -> Option<u64> {
-    let change = [&[("stores", "5")], change].concat();
-    let mut sim = cluster(seed, &change);
+pub(crate) fn limit_leader_to_one_follower(seed: u64, overrides: &[(&str, &str)]) -> Option<u64> {
+    let overrides = [&[("stores", "5")], overrides].concat();
+    let mut sim = cluster(seed, &overrides);
     let a = wait_for_leader(&mut sim);
     assert!(write(&mut sim, "before", 10, TIMEOUT_MS).is_some());
     let others: Vec<StoreId> = stores(&sim).into_iter().filter(|id| *id != a).collect();
@@ -246,24 +254,24 @@ pub(crate) enum SplitBy {
 
 /// Moves a replica to the fourth store and splits the region `after_ms` later. Returns each
 /// region's replica count after two minutes.
-pub(crate) fn split_in_the_midst_of_a_move(
+pub(crate) fn split_during_move(
     seed: u64,
     after_ms: u64,
     by: SplitBy,
-    change: &[(&str, &str)],
+    overrides: &[(&str, &str)],
 ) -> Vec<usize> {
-    let usual = [("stores", "4"), ("scheduler", "on"), ("replicas", "3")];
-    let mut sim = cluster(seed, &[&usual, change].concat());
+    let base = [("stores", "4"), ("scheduler", "on"), ("replicas", "3")];
+    let mut sim = cluster(seed, &[&base, overrides].concat());
     let leader_store = wait_for_leader(&mut sim);
     for key in ["a", "m", "z"] {
         assert!(write(&mut sim, key, 100, TIMEOUT_MS).is_some());
     }
     let region = sim.conductor().region().id;
-    let from = peer(&sim, leader_store).expect("it leads").region.peers;
+    let from = peer(&sim, leader_store).expect("no peer").region.peers;
     let from = from.iter().find(|peer| peer.store != leader_store);
     let request = OperatorRequest::MovePeer {
         region,
-        from: from.expect("a follower").store,
+        from: from.expect("no follower").store,
         to: StoreId::new(4),
     };
     sim.run_ms(2_000);
@@ -284,6 +292,6 @@ pub(crate) fn split_in_the_midst_of_a_move(
     act(&mut sim, action);
     sim.run_ms(2 * MINUTE_MS);
     let scheduler = sim.node(StoreId::SCHEDULER).and_then(|it| it.scheduler());
-    let regions = scheduler.expect("a scheduler").view().regions;
+    let regions = scheduler.expect("no scheduler").view().regions;
     regions.iter().map(|it| it.region.peers.len()).collect()
 }

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use types::{
-    action::{Acted, Action},
+    action::{Action, ActionOutcome},
     frame::OperationState,
     id::{RegionId, StoreId},
     link::LinkPlan,
@@ -16,24 +16,24 @@ use types::{
 };
 
 use crate::{
-    draw,
+    random_below,
     scenarios::{Sim, act, cluster, wait_for_leader},
 };
 
 /// Number and size of the values that the follower misses.
-const VALUES: usize = 60;
+const VALUE_COUNT: usize = 60;
 const VALUE_BYTES: usize = 3_000;
 /// Size of each value written during the transfer, and the wire size of its entry.
 const WRITE_BYTES: usize = 400;
 const ENTRY_BYTES: u64 = 520;
 /// The timeout of a run, as a multiple of the time that the transfer needs.
-const GIVEN_UP_AFTER: u64 = 12;
+const TIMEOUT_FACTOR: u64 = 12;
 /// Maximum replication lag at which a follower counts as caught up.
-const LAG_MS: u64 = 500;
+const MAX_LAG_MS: u64 = 500;
 
 /// The parameters of a run.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Trip {
+pub(crate) struct Transfer {
     pub(crate) seed: u64,
     pub(crate) preset: &'static str,
     pub(crate) regions: usize,
@@ -49,18 +49,18 @@ pub(crate) struct Trip {
 
 /// The result of a run.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Arrival {
+pub(crate) struct TransferResult {
     /// Minimum time to transfer the missing data at the link's bandwidth.
     pub(crate) needed_ms: u64,
     /// Time until the follower applied the missing data, or `None` on timeout.
     pub(crate) took_ms: Option<u64>,
     /// Time until it also applied the writes made during the transfer.
-    pub(crate) level_ms: Option<u64>,
+    pub(crate) caught_up_ms: Option<u64>,
     /// Number of new terms during the transfer.
     pub(crate) terms: u64,
 }
 
-impl fmt::Display for Trip {
+impl fmt::Display for Transfer {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self {
             seed,
@@ -79,7 +79,7 @@ impl fmt::Display for Trip {
     }
 }
 
-impl fmt::Display for Arrival {
+impl fmt::Display for TransferResult {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let times = |ms: Option<u64>| {
             ms.map_or("never".to_owned(), |ms| {
@@ -87,13 +87,13 @@ impl fmt::Display for Arrival {
                 format!("{ms} ms ({}.{} times)", tenths / 10, tenths % 10)
             })
         };
-        let (took, level) = (times(self.took_ms), times(self.level_ms));
+        let (took, caught_up) = (times(self.took_ms), times(self.caught_up_ms));
         let Self {
             needed_ms, terms, ..
         } = self;
         write!(
             f,
-            "needs {needed_ms} ms, took {took}, level after {level}, {terms} terms"
+            "needs {needed_ms} ms, took {took}, caught up after {caught_up}, {terms} terms"
         )
     }
 }
@@ -122,7 +122,7 @@ fn has_applied(sim: &Sim, store: StoreId, goals: &[(RegionId, LogIndex)]) -> boo
     goals.iter().all(has)
 }
 
-fn latest_terms(sim: &Sim, store: StoreId) -> u64 {
+fn sum_of_terms(sim: &Sim, store: StoreId) -> u64 {
     let terms = peers(sim, store).into_iter();
     terms.map(|peer| peer.hard_state.term).map(Term::get).sum()
 }
@@ -130,8 +130,8 @@ fn latest_terms(sim: &Sim, store: StoreId) -> u64 {
 fn submit(sim: &mut Sim, nth: usize, bytes: usize) -> types::action::OperationId {
     let command = Command::put(format!("k{nth:03}"), vec![b'x'; bytes]);
     match sim.act(Action::Submit { command, via: None }) {
-        Ok(Acted::Submitted(id)) => id,
-        other => panic!("a command was refused: {other:?}"),
+        Ok(ActionOutcome::Submitted(id)) => id,
+        other => panic!("command was rejected: {other:?}"),
     }
 }
 
@@ -145,100 +145,101 @@ fn write(sim: &mut Sim, nth: usize, bytes: usize) {
             .filter(|operation| operation.id == id);
         own.any(|own| matches!(own.state, OperationState::Done { .. }))
     };
-    assert!(sim.run_until_condition(10_000, settled), "a quorum answers");
+    assert!(sim.run_until_condition(10_000, settled), "write timed out");
 }
 
-/// Creates three stores with `trip.regions` regions, all led by the same store.
-fn regions(trip: &Trip) -> (Sim, StoreId) {
-    let scheduler = if trip.regions > 1 { "on" } else { "off" };
-    let log_gc_entries = trip.log_gc_entries.to_string();
-    let change = [
+/// Creates three stores with `transfer.regions` regions, all led by the same store.
+fn cluster_with_regions(transfer: &Transfer) -> (Sim, StoreId) {
+    let scheduler = if transfer.regions > 1 { "on" } else { "off" };
+    let log_gc_entries = transfer.log_gc_entries.to_string();
+    let overrides = [
         ("stores", "3"),
         ("replicas", "3"),
-        ("preset", trip.preset),
+        ("preset", transfer.preset),
         ("log_gc_entries", &log_gc_entries),
         ("scheduler", scheduler),
     ];
-    let mut sim = cluster(trip.seed, &change);
+    let mut sim = cluster(transfer.seed, &overrides);
     let leader = wait_for_leader(&mut sim);
     write(&mut sim, 0, 10);
     let region = sim.conductor().region().id;
-    for nth in (1..trip.regions).rev() {
-        let key = Some(format!("k{:03}", nth * VALUES / trip.regions).into());
+    for nth in (1..transfer.regions).rev() {
+        let key = Some(format!("k{:03}", nth * VALUE_COUNT / transfer.regions).into());
         let request = OperatorRequest::Split { region, key };
         act(&mut sim, Action::Operator { request });
-        let wanted = trip.regions - nth + 1;
+        let wanted = transfer.regions - nth + 1;
         let is_split = |sim: &mut Sim| committed(sim, leader).len() == wanted;
         assert!(
             sim.run_until_condition(20_000, is_split),
-            "{trip}: {wanted}"
+            "{transfer}: {wanted}"
         );
     }
     (sim, leader)
 }
 
 /// Crashes a follower while clients write, then restarts it behind slow links.
-pub(crate) fn measure_catch_up(trip: &Trip) -> Arrival {
-    let (mut sim, leader) = regions(trip);
+pub(crate) fn measure_catch_up(transfer: &Transfer) -> TransferResult {
+    let (mut sim, leader) = cluster_with_regions(transfer);
     let follower = (1..=3).map(StoreId::new).find(|id| *id != leader);
-    let follower = follower.expect("a follower");
+    let follower = follower.expect("no follower");
     act(&mut sim, Action::Crash { store: follower });
-    for nth in 0..VALUES {
+    for nth in 0..VALUE_COUNT {
         write(&mut sim, nth, VALUE_BYTES);
     }
     sim.run_ms(1_000);
     for other in (1..=3).map(StoreId::new).filter(|id| *id != follower) {
         for (from, to) in [(other, follower), (follower, other)] {
             let plan = Some(LinkPlan {
-                bytes_per_ms: trip.bytes_per_ms,
-                ..LinkPlan::of(&Settings::default())
+                bytes_per_ms: transfer.bytes_per_ms,
+                ..LinkPlan::from_settings(&Settings::default())
             });
             act(&mut sim, Action::Link { from, to, plan });
         }
     }
     for store in (1..=3).map(StoreId::new) {
         let rate = if store == follower {
-            trip.clocks.0
+            transfer.clocks.0
         } else {
-            trip.clocks.1
+            transfer.clocks.1
         };
         act(&mut sim, Action::Drift { store, rate });
     }
     act(&mut sim, Action::Start { store: follower });
-    let (begin, goals) = (sim.conductor().now(), committed(&sim, leader));
-    assert_eq!(goals.len(), trip.regions, "{trip}");
-    let terms = latest_terms(&sim, leader);
-    let needed_ms = (VALUES * VALUE_BYTES) as u64 / trip.bytes_per_ms;
-    let (mut took_ms, mut level_ms) = (None, None);
-    let (mut state, mut written) = (trip.seed, 0);
+    let (start, goals) = (sim.conductor().now(), committed(&sim, leader));
+    assert_eq!(goals.len(), transfer.regions, "{transfer}");
+    let terms = sum_of_terms(&sim, leader);
+    let needed_ms = (VALUE_COUNT * VALUE_BYTES) as u64 / transfer.bytes_per_ms;
+    let (mut took_ms, mut caught_up_ms) = (None, None);
+    let (mut state, mut written) = (transfer.seed, 0);
     // Compare against earlier commit indexes, since the latest entries may be in flight.
     let mut older = (0, goals.clone());
-    while level_ms.is_none() {
+    while caught_up_ms.is_none() {
         sim.run_ms(20);
-        let passed_ms = sim.conductor().now().since(begin) / 1_000;
-        if passed_ms > GIVEN_UP_AFTER * needed_ms {
+        let elapsed_ms = sim.conductor().now().since(start) / 1_000;
+        if elapsed_ms > TIMEOUT_FACTOR * needed_ms {
             break;
         }
-        let share = trip.bytes_per_ms * trip.written_percent;
-        while written * ENTRY_BYTES * 100 < passed_ms * share {
+        let share = transfer.bytes_per_ms * transfer.written_percent;
+        while written * ENTRY_BYTES * 100 < elapsed_ms * share {
             written += 1;
-            let nth = usize::try_from(draw(&mut state, VALUES as u64)).expect("few");
+            let nth =
+                usize::try_from(random_below(&mut state, VALUE_COUNT as u64)).expect("value fits");
             submit(&mut sim, nth, WRITE_BYTES);
         }
         if took_ms.is_none() && has_applied(&sim, follower, &goals) {
-            took_ms = Some(passed_ms);
+            took_ms = Some(elapsed_ms);
         }
-        if passed_ms >= older.0 + LAG_MS {
+        if elapsed_ms >= older.0 + MAX_LAG_MS {
             if has_applied(&sim, follower, &older.1) {
-                level_ms = Some(passed_ms);
+                caught_up_ms = Some(elapsed_ms);
             }
-            older = (passed_ms, committed(&sim, leader));
+            older = (elapsed_ms, committed(&sim, leader));
         }
     }
-    Arrival {
+    TransferResult {
         needed_ms,
         took_ms,
-        level_ms,
-        terms: latest_terms(&sim, leader) - terms,
+        caught_up_ms,
+        terms: sum_of_terms(&sim, leader) - terms,
     }
 }

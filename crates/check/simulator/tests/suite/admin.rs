@@ -26,7 +26,7 @@ pub(crate) fn cluster(scheduler: bool) -> Sim {
         ..Settings::default()
     };
     let mut sim = Sim::new(config);
-    sim.conductor_mut().watch();
+    sim.conductor_mut().enable_invariant_checks();
     sim.run_ms(100);
     admin(&mut sim, S1, AdminCommand::Campaign);
     sim.run_ms(1_000);
@@ -39,7 +39,7 @@ pub(crate) fn voters(ids: &[u64]) -> AdminCommand {
     AdminCommand::ChangeVoters { voters }
 }
 
-fn ask(sim: &mut Sim, request: OperatorRequest) {
+fn send_request(sim: &mut Sim, request: OperatorRequest) {
     act(sim, Action::Operator { request });
 }
 
@@ -53,7 +53,7 @@ fn results<const N: usize>(sim: &mut Sim) -> [AdminState; N] {
     sim.run_ms(2_000);
     assert!(sim.conductor().violation().is_none());
     let admin = frame(sim).admin;
-    let last = admin.last_chunk::<N>().expect("enough requests");
+    let last = admin.last_chunk::<N>().expect("too few requests");
     last.each_ref().map(|request| request.state)
 }
 
@@ -86,7 +86,7 @@ fn every_command_reports_completion() {
 fn store_rejects_with_reason() {
     let (s2, s3, s4) = (store(2), store(3), store(4));
     let compact = |keep| AdminCommand::CompactLog { keep };
-    for (asked, command, error) in [
+    for (target, command, error) in [
         (s3, compact(0), AdminError::StoreDown(s3)),
         (s4, compact(0), AdminError::NoPeer(s4)),
         (s2, compact(0), AdminError::NotLeader(s2)),
@@ -110,7 +110,7 @@ fn store_rejects_with_reason() {
         let mut sim = cluster(true);
         crash(&mut sim, s3);
         sim.run_ms(1_000);
-        admin(&mut sim, asked, command.clone());
+        admin(&mut sim, target, command.clone());
         assert_eq!(
             results(&mut sim),
             [AdminState::Failed(error)],
@@ -149,7 +149,7 @@ fn scheduler_reports_result() {
         ),
     ] {
         let mut sim = cluster(true);
-        ask(&mut sim, request.clone());
+        send_request(&mut sim, request.clone());
         let expected = expected.map_or_else(AdminState::Failed, |()| AdminState::Done);
         assert_eq!(results(&mut sim), [expected], "{request:?}");
     }
@@ -159,7 +159,7 @@ fn scheduler_reports_result() {
 fn requests_that_need_crashed_scheduler_fail() {
     let mut sim = cluster(true);
     crash(&mut sim, SCHEDULER);
-    ask(&mut sim, split("m"));
+    send_request(&mut sim, split("m"));
     admin(&mut sim, S1, voters(&[1, 4]));
     let unavailable = AdminState::Failed(AdminError::SchedulerUnavailable);
     assert_eq!(results(&mut sim), [unavailable; 2]);
@@ -170,9 +170,9 @@ fn requests_that_need_crashed_scheduler_fail() {
 fn second_split_is_done_only_at_its_own_key() {
     for delay_ms in (0..200).step_by(20) {
         let mut sim = cluster(true);
-        ask(&mut sim, split("m"));
+        send_request(&mut sim, split("m"));
         sim.run_ms(delay_ms);
-        ask(&mut sim, split("f"));
+        send_request(&mut sim, split("f"));
         let [result] = results(&mut sim);
         let regions = frame(&mut sim).regions;
         let is_split = regions.iter().any(|it| it.region.start == "f");
@@ -200,7 +200,7 @@ fn restart_interrupts_pending_request() {
     for restart in restarts {
         let mut sim = cluster(true);
         isolate(&mut sim, &[store(4)]);
-        ask(
+        send_request(
             &mut sim,
             OperatorRequest::AddPeer {
                 region: R1,
@@ -251,7 +251,7 @@ fn store_with_slow_clock_is_not_considered_down() {
     for _ in 0..100 {
         sim.run_ms(50);
         let scheduler = sim.node(SCHEDULER).and_then(|node| node.scheduler());
-        let stores = scheduler.expect("the scheduler runs").view().stores;
+        let stores = scheduler.expect("no scheduler").view().stores;
         assert!(stores.iter().all(|it| it.health == StoreHealth::Connected));
     }
 }

@@ -4,13 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 use cluster::{
-    ClientLoop, History, HistoryEvent, KeyChoice, SavedCluster, WORKLOAD_KEYS_MAX, WorkloadPlan,
+    ClientLoop, History, HistoryEvent, KeyChoice, MAX_WORKLOAD_KEYS, SavedCluster, WorkloadPlan,
     sim::{Simulation, SimulationConfig},
 };
 use linearizability::{Budget, Verdict};
 use simulator::group::GroupNode;
 use types::{
-    action::{Acted, Action, BATCH_BYTES_MAX, BATCH_CHANGES_MAX, Misuse, VALUE_BYTES_MAX},
+    action::{Action, ActionOutcome, MAX_BATCH_BYTES, MAX_BATCH_CHANGES, MAX_VALUE_BYTES, Misuse},
     frame::OperationState,
     id::StoreId,
     raft::Preset,
@@ -19,8 +19,9 @@ use types::{
 };
 
 use crate::support::{
-    Sim, act, admin, all, check_replay, cluster_with_leader, converge, crash, done, isolate, peer,
-    put, read, regions_of, seconds, split_at, start, state, store, submit, wait_for_leader,
+    Sim, act, admin, check_replay, cluster_with_leader, converge, crash, isolate, peer, put, read,
+    region_count, seconds, split_at, start, state, store, store_ids, submit, wait_for_leader,
+    wait_for_result,
 };
 
 fn b(text: &str) -> Bytes {
@@ -32,7 +33,7 @@ fn append(key: &str, value: &str) -> Command {
     Command::Append { key, value }
 }
 
-fn swap(key: &str, expected: Option<&str>, new: &str) -> Command {
+fn cas(key: &str, expected: Option<&str>, new: &str) -> Command {
     Command::CompareAndSet {
         key: b(key),
         expected: expected.map(b),
@@ -40,13 +41,13 @@ fn swap(key: &str, expected: Option<&str>, new: &str) -> Command {
     }
 }
 
-fn swapped(swapped: bool, found: Option<&str>) -> CommandResult {
+fn cas_result(swapped: bool, found: Option<&str>) -> CommandResult {
     let found = found.map(b);
     CommandResult::CompareAndSet { swapped, found }
 }
 
 /// A workload with every kind of operation on a few keys.
-const EVERYTHING: WorkloadPlan = WorkloadPlan {
+const MIXED_WORKLOAD: WorkloadPlan = WorkloadPlan {
     clients: 4,
     keys: 5,
     key_choice: KeyChoice::Zipf,
@@ -76,20 +77,20 @@ fn append_and_cas_survive_full_restart() {
     for (command, result) in [
         (append("list", "a"), CommandResult::Append),
         (append("list", "b"), CommandResult::Append),
-        (swap("lock", Some("x"), "me"), swapped(false, None)),
-        (swap("lock", None, "me"), swapped(true, None)),
-        (swap("lock", None, "you"), swapped(false, Some("me"))),
-        (swap("list", Some("ab"), "c"), swapped(true, Some("ab"))),
+        (cas("lock", Some("x"), "me"), cas_result(false, None)),
+        (cas("lock", None, "me"), cas_result(true, None)),
+        (cas("lock", None, "you"), cas_result(false, Some("me"))),
+        (cas("list", Some("ab"), "c"), cas_result(true, Some("ab"))),
         (append("list", "d"), CommandResult::Append),
     ] {
         let id = submit(&mut sim, command, None);
-        assert_eq!(done(&mut sim, id), result, "{id}");
+        assert_eq!(wait_for_result(&mut sim, id), result, "{id}");
     }
     converge(&mut sim);
-    for store in all(&sim) {
+    for store in store_ids(&sim) {
         crash(&mut sim, store);
     }
-    for store in all(&sim) {
+    for store in store_ids(&sim) {
         start(&mut sim, store);
     }
     wait_for_leader(&mut sim, &[]);
@@ -102,31 +103,31 @@ fn append_and_cas_survive_full_restart() {
 #[test]
 fn oversized_append_fails_without_effect() {
     let (mut sim, _) = cluster_with_leader(1);
-    let most = usize::try_from(VALUE_BYTES_MAX).expect("a megabyte");
-    let id = submit(&mut sim, put("k", &"x".repeat(most)), None);
-    assert_eq!(done(&mut sim, id), CommandResult::Put);
+    let max = usize::try_from(MAX_VALUE_BYTES).expect("size fits in usize");
+    let id = submit(&mut sim, put("k", &"x".repeat(max)), None);
+    assert_eq!(wait_for_result(&mut sim, id), CommandResult::Put);
     let id = submit(&mut sim, append("k", "y"), None);
     sim.run_ms(2_000);
-    let (bytes, limit) = (VALUE_BYTES_MAX + 1, VALUE_BYTES_MAX);
+    let (bytes, limit) = (MAX_VALUE_BYTES + 1, MAX_VALUE_BYTES);
     match state(&mut sim, id) {
         OperationState::Failed { error, .. } => {
             assert_eq!(error, ReplyError::ValueTooLong { bytes, limit });
         }
         other => panic!("{other:?}"),
     }
-    assert_eq!(read(&mut sim, "k").map(|value| value.len()), Some(most));
-    let longer = "x".repeat(most + 1);
+    assert_eq!(read(&mut sim, "k").map(|value| value.len()), Some(max));
+    let longer = "x".repeat(max + 1);
     for command in [
         append("k", &longer),
-        swap("k", Some(&longer), ""),
-        swap("k", None, &longer),
+        cas("k", Some(&longer), ""),
+        cas("k", None, &longer),
     ] {
-        let refused = sim.act(Action::Submit { command, via: None });
-        assert_eq!(refused, Err(Misuse::TooLong { bytes, limit }));
+        let result = sim.act(Action::Submit { command, via: None });
+        assert_eq!(result, Err(Misuse::TooLong { bytes, limit }));
     }
-    for command in [append("", "v"), swap("", None, "v")] {
-        let refused = sim.act(Action::Submit { command, via: None });
-        assert_eq!(refused, Err(Misuse::EmptyKey));
+    for command in [append("", "v"), cas("", None, "v")] {
+        let result = sim.act(Action::Submit { command, via: None });
+        assert_eq!(result, Err(Misuse::EmptyKey));
     }
 }
 
@@ -136,7 +137,7 @@ fn batch_enforces_count_and_size_limits() {
     let change = |key: u64, bytes: u64| Change {
         cf: ColumnFamily::Lock,
         key: key.to_string().into(),
-        value: Some(vec![b'x'; usize::try_from(bytes).expect("few")].into()),
+        value: Some(vec![b'x'; usize::try_from(bytes).expect("value fits")].into()),
     };
     let batch = |sizes: &[u64]| {
         let changes = (10..).zip(sizes).map(|(key, bytes)| change(key, *bytes));
@@ -144,20 +145,20 @@ fn batch_enforces_count_and_size_limits() {
         let command = Command::Batch { changes };
         Action::Submit { command, via: None }
     };
-    let limit = BATCH_CHANGES_MAX;
+    let limit = MAX_BATCH_CHANGES;
     for changes in [0, limit + 1] {
-        let sizes = vec![1; usize::try_from(changes).expect("few")];
-        let refused = sim.act(batch(&sizes));
-        assert_eq!(refused, Err(Misuse::BadBatch { changes, limit }));
+        let sizes = vec![1; usize::try_from(changes).expect("value fits")];
+        let result = sim.act(batch(&sizes));
+        assert_eq!(result, Err(Misuse::BadBatch { changes, limit }));
     }
-    let (limit, half) = (BATCH_BYTES_MAX, BATCH_BYTES_MAX / 2);
-    let refused = sim.act(batch(&[half, half]));
+    let (limit, half) = (MAX_BATCH_BYTES, MAX_BATCH_BYTES / 2);
+    let result = sim.act(batch(&[half, half]));
     let bytes = limit + 4;
-    assert_eq!(refused, Err(Misuse::BatchTooLong { bytes, limit }));
-    let Ok(Acted::Submitted(id)) = sim.act(batch(&[half, half - 4])) else {
-        panic!("it is as long as it may be");
+    assert_eq!(result, Err(Misuse::BatchTooLong { bytes, limit }));
+    let Ok(ActionOutcome::Submitted(id)) = sim.act(batch(&[half, half - 4])) else {
+        panic!("a batch at the size limit was rejected");
     };
-    assert_eq!(done(&mut sim, id), CommandResult::Batch);
+    assert_eq!(wait_for_result(&mut sim, id), CommandResult::Batch);
 }
 
 #[test]
@@ -167,8 +168,8 @@ fn raw_group_supports_append_and_cas() {
     for command in [
         append("list", "a"),
         append("list", "b"),
-        swap("list", None, "never"),
-        swap("list", Some("ab"), "c"),
+        cas("list", None, "never"),
+        cas("list", Some("ab"), "c"),
     ] {
         assert!(sim.act(Action::Submit { command, via: None }).is_ok());
         sim.run_ms(500);
@@ -180,7 +181,7 @@ fn raw_group_supports_append_and_cas() {
     };
     let results: Vec<_> = operations
         .into_iter()
-        .map(|one| result(one.state))
+        .map(|operation| result(operation.state))
         .collect();
     let appended = CommandResult::Append;
     assert_eq!(
@@ -188,12 +189,12 @@ fn raw_group_supports_append_and_cas() {
         [
             appended.clone(),
             appended,
-            swapped(false, Some("ab")),
-            swapped(true, Some("ab")),
+            cas_result(false, Some("ab")),
+            cas_result(true, Some("ab")),
         ]
     );
-    for (store, _) in sim.conductor().running() {
-        let data = sim.node(store).expect("it runs").data();
+    for (store, _) in sim.conductor().running_stores() {
+        let data = sim.node(store).expect("node is down").data();
         assert_eq!(
             data.get(&(ColumnFamily::Default, b("list"))),
             Some(&b("c")),
@@ -206,9 +207,9 @@ fn raw_group_supports_append_and_cas() {
 fn check_linearizable(sim: &mut Sim) -> History {
     let seed = sim.conductor().settings().seed;
     let history = sim.conductor_mut().take_history();
-    let converted = history.convert().expect("a whole history");
-    let judged = linearizability::History::new(converted.operations).expect("one thing at a time");
-    let verdict = linearizability::check(&judged, Budget::default()).verdict;
+    let converted = history.convert().expect("incomplete history");
+    let checked = linearizability::History::new(converted.operations).expect("invalid history");
+    let verdict = linearizability::check(&checked, Budget::default()).verdict;
     assert!(
         matches!(verdict, Verdict::Linearizable { .. }),
         "seed {seed}: {verdict:?}"
@@ -226,7 +227,7 @@ fn histories_under_faults_are_linearizable() {
                 0 => ClientLoop::Closed,
                 _ => ClientLoop::Open { open_max: 3 },
             },
-            ..EVERYTHING
+            ..MIXED_WORKLOAD
         });
         let mut sim = Sim::new(config);
         sim.run_until(seconds(12));
@@ -241,17 +242,17 @@ fn histories_under_faults_are_linearizable() {
         }
         check_replay(&mut sim);
     }
-    assert_eq!(kinds.len(), 7, "every kind of command is used");
+    assert_eq!(kinds.len(), 7, "some command kinds were not used");
     assert!(kinds.iter().all(|(_, count)| *count > 100), "{kinds:?}");
 }
 
 #[test]
 fn workload_cas_both_succeeds_and_fails() {
-    let mut sim = Sim::new(three_stores(Some(EVERYTHING)));
+    let mut sim = Sim::new(three_stores(Some(MIXED_WORKLOAD)));
     sim.run_until(seconds(30));
     let history = check_linearizable(&mut sim);
     let swaps = |wanted: bool| {
-        let is_one = |event: &&HistoryEvent| {
+        let is_match = |event: &&HistoryEvent| {
             matches!(
                 event,
                 HistoryEvent::Returned {
@@ -263,16 +264,19 @@ fn workload_cas_both_succeeds_and_fails() {
                 } if *swapped == wanted
             )
         };
-        history.events.iter().filter(is_one).count()
+        history.events.iter().filter(is_match).count()
     };
-    let (swapped, not) = (swaps(true), swaps(false));
-    assert!(swapped > 30 && not > 30, "{swapped} swapped, {not} not");
+    let (swapped, failed) = (swaps(true), swaps(false));
+    assert!(
+        swapped > 30 && failed > 30,
+        "{swapped} swapped, {failed} failed"
+    );
 }
 
 /// Returns the peak number of concurrent operations of any one client.
-fn most_open(history: &History) -> usize {
+fn peak_concurrency(history: &History) -> usize {
     let mut open: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
-    let mut most = 0;
+    let mut max = 0;
     for event in &history.events {
         match event {
             HistoryEvent::Invoked {
@@ -280,7 +284,7 @@ fn most_open(history: &History) -> usize {
             } => {
                 let open = open.entry(*client).or_default();
                 open.insert(*operation);
-                most = most.max(open.len());
+                max = max.max(open.len());
             }
             HistoryEvent::Returned {
                 client, operation, ..
@@ -289,7 +293,7 @@ fn most_open(history: &History) -> usize {
             }
         }
     }
-    most
+    max
 }
 
 #[test]
@@ -298,7 +302,7 @@ fn open_loop_client_caps_pending_operations() {
         let mut config = three_stores(Some(WorkloadPlan {
             client_loop,
             think_ms_max: 40,
-            ..EVERYTHING
+            ..MIXED_WORKLOAD
         }));
         config.cluster.settings.latency_ms_min = latency_ms;
         config.cluster.settings.latency_ms_max = latency_ms;
@@ -308,11 +312,11 @@ fn open_loop_client_caps_pending_operations() {
     };
     let slow = run(ClientLoop::Open { open_max: 6 }, 100);
     assert!(slow.shed > 100, "{} shed", slow.shed);
-    assert_eq!(most_open(&slow), 6);
+    assert_eq!(peak_concurrency(&slow), 6);
     let fast = run(ClientLoop::Open { open_max: 6 }, 1);
     assert!(fast.shed < slow.shed, "{} shed", fast.shed);
     let closed = run(ClientLoop::Closed, 100);
-    assert_eq!((closed.shed, most_open(&closed)), (0, 1));
+    assert_eq!((closed.shed, peak_concurrency(&closed)), (0, 1));
     assert!(slow.events.len() > 2 * closed.events.len());
 }
 
@@ -324,7 +328,7 @@ fn history_can_include_page_client() {
             sim.conductor_mut().record_ui_client();
         }
         let id = submit(&mut sim, put("k", "v"), None);
-        done(&mut sim, id);
+        wait_for_result(&mut sim, id);
         (check_linearizable(&mut sim).events.len(), sim.end())
     };
     let ((without, end), (with, other_end)) = (history(false), history(true));
@@ -335,31 +339,31 @@ fn history_can_include_page_client() {
 #[test]
 fn saved_cluster_rejects_invalid_workload() {
     let saved = |workload| SavedCluster::fresh(Settings::default(), Some(workload)).encode();
-    assert!(SavedCluster::decode(&saved(EVERYTHING)).is_ok());
-    for hostile in [
+    assert!(SavedCluster::decode(&saved(MIXED_WORKLOAD)).is_ok());
+    for invalid in [
         WorkloadPlan {
-            keys: WORKLOAD_KEYS_MAX + 1,
-            ..EVERYTHING
+            keys: MAX_WORKLOAD_KEYS + 1,
+            ..MIXED_WORKLOAD
         },
         WorkloadPlan {
             scan_permille: u32::MAX,
             append_permille: u32::MAX,
-            ..EVERYTHING
+            ..MIXED_WORKLOAD
         },
         WorkloadPlan {
             client_loop: ClientLoop::Open { open_max: u32::MAX },
-            ..EVERYTHING
+            ..MIXED_WORKLOAD
         },
     ] {
         assert!(
-            SavedCluster::decode(&saved(hostile)).is_err(),
-            "{hostile:?}"
+            SavedCluster::decode(&saved(invalid)).is_err(),
+            "{invalid:?}"
         );
     }
 }
 
 /// A cluster with a scheduler. Store 1 leads the region.
-fn led_by_the_first(settings: Settings) -> Sim {
+fn cluster_led_by_s1(settings: Settings) -> Sim {
     let mut config = three_stores(None);
     config.cluster.settings = Settings {
         seed: 3,
@@ -374,30 +378,30 @@ fn led_by_the_first(settings: Settings) -> Sim {
         let to = peer(&sim, first).peer;
         let command = AdminCommand::TransferLeader { to };
         admin(&mut sim, leader, command);
-        assert!(sim.run_until_condition(5_000, |sim| leader_of(sim) == Some(first)));
+        assert!(sim.run_until_condition(5_000, |sim| current_leader(sim) == Some(first)));
     }
     sim
 }
 
-fn leader_of(sim: &Sim) -> Option<StoreId> {
+fn current_leader(sim: &Sim) -> Option<StoreId> {
     crate::support::leader(sim, &[])
 }
 
 #[test]
 fn client_leaves_isolated_leader_after_split() {
     for (key, other) in [("a", "z"), ("z", "a")] {
-        let mut sim = led_by_the_first(Settings::default());
+        let mut sim = cluster_led_by_s1(Settings::default());
         let first = store(1);
         let id = submit(&mut sim, put(key, "old"), None);
-        assert_eq!(done(&mut sim, id), CommandResult::Put);
+        assert_eq!(wait_for_result(&mut sim, id), CommandResult::Put);
         isolate(&mut sim, &[first]);
         let second = wait_for_leader(&mut sim, &[first]);
         // The outcome stays unknown, and the client looks for another leader.
         submit(&mut sim, put(key, "lost"), None);
         admin(&mut sim, second, split_at("m"));
-        assert!(sim.run_until_condition(5_000, |sim| regions_of(sim, second) == 2));
+        assert!(sim.run_until_condition(5_000, |sim| region_count(sim, second) == 2));
         sim.run_ms(5_000);
-        assert_eq!(leader_of(&sim), Some(second));
+        assert_eq!(current_leader(&sim), Some(second));
         for key in [key, other] {
             let id = submit(&mut sim, put(key, "new"), None);
             let is_done = |sim: &mut Sim| matches!(state(sim, id), OperationState::Done { .. });
@@ -412,32 +416,32 @@ fn client_leaves_isolated_leader_after_split() {
 
 #[test]
 fn session_does_not_reuse_response_after_reload() {
-    let mut sim = led_by_the_first(Settings {
+    let mut sim = cluster_led_by_s1(Settings {
         sessions: Override::On,
         ..Settings::default()
     });
     let saved = sim.conductor().saved();
     let id = submit(&mut sim, put("k", "before"), None);
-    assert_eq!(done(&mut sim, id), CommandResult::Put);
+    assert_eq!(wait_for_result(&mut sim, id), CommandResult::Put);
     sim.reload_from(saved);
     wait_for_leader(&mut sim, &[]);
     for value in ["after", "and again"] {
         let id = submit(&mut sim, put("k", value), None);
-        assert_eq!(done(&mut sim, id), CommandResult::Put);
+        assert_eq!(wait_for_result(&mut sim, id), CommandResult::Put);
         assert_eq!(read(&mut sim, "k").as_deref(), Some(value));
     }
 }
 
 #[test]
 fn scan_crosses_region_boundaries() {
-    let mut sim = led_by_the_first(Settings::default());
+    let mut sim = cluster_led_by_s1(Settings::default());
     for key in ["a", "f", "n", "t", "z"] {
         let id = submit(&mut sim, put(key, key), None);
-        assert_eq!(done(&mut sim, id), CommandResult::Put);
+        assert_eq!(wait_for_result(&mut sim, id), CommandResult::Put);
     }
     for (nth, key) in [(2, "t"), (3, "f")] {
         admin(&mut sim, store(1), split_at(key));
-        let is_split = |sim: &mut Sim| regions_of(sim, store(1)) == nth;
+        let is_split = |sim: &mut Sim| region_count(sim, store(1)) == nth;
         assert!(sim.run_until_condition(5_000, is_split));
     }
     for (start, end, limit, expected) in [
@@ -450,13 +454,13 @@ fn scan_crosses_region_boundaries() {
         let id = submit(&mut sim, Command::scan(b(start), b(end), limit), None);
         let pair = |key: char| (b(&key.to_string()), b(&key.to_string()));
         let pairs = expected.chars().map(pair).collect();
-        assert_eq!(done(&mut sim, id), CommandResult::Scan { pairs });
+        assert_eq!(wait_for_result(&mut sim, id), CommandResult::Scan { pairs });
     }
     check_replay(&mut sim);
 }
 
 /// Whether a put is acknowledged within a second.
-fn is_written(sim: &mut Sim, key: &str) -> bool {
+fn can_write(sim: &mut Sim, key: &str) -> bool {
     let id = submit(sim, put(key, "v"), None);
     let is_done = |sim: &mut Sim| matches!(state(sim, id), OperationState::Done { .. });
     sim.run_until_condition(1_000, is_done)
@@ -472,7 +476,7 @@ fn client_finds_leader_while_follower_is_paused() {
                 continue;
             }
             act(&mut sim, Action::Pause { store: paused });
-            assert!(is_written(&mut sim, "k"), "seed {seed}, {paused} is paused");
+            assert!(can_write(&mut sim, "k"), "seed {seed}, {paused} is paused");
         }
     }
 }
@@ -482,7 +486,7 @@ fn client_finds_new_leader_after_pause_or_partition() {
     for seed in 0..10 {
         for is_paused in [true, false] {
             let (mut sim, old) = cluster_with_leader(seed);
-            assert!(is_written(&mut sim, "k"));
+            assert!(can_write(&mut sim, "k"));
             if is_paused {
                 act(&mut sim, Action::Pause { store: old });
             } else {
@@ -490,10 +494,7 @@ fn client_finds_new_leader_after_pause_or_partition() {
             }
             wait_for_leader(&mut sim, &[old]);
             sim.run_ms(500);
-            assert!(
-                is_written(&mut sim, "k"),
-                "seed {seed}, paused: {is_paused}"
-            );
+            assert!(can_write(&mut sim, "k"), "seed {seed}, paused: {is_paused}");
         }
     }
 }
@@ -521,9 +522,9 @@ fn put_to_isolated_leader_does_not_block_session() {
             state(&mut sim, stuck),
             OperationState::Unknown { .. }
         ));
-        assert!(is_written(&mut sim, "k"), "seed {seed}");
+        assert!(can_write(&mut sim, "k"), "seed {seed}");
         converge(&mut sim);
-        assert!(is_written(&mut sim, "k"), "seed {seed}: after healing");
+        assert!(can_write(&mut sim, "k"), "seed {seed}: after healing");
         let stuck = state(&mut sim, stuck);
         assert!(
             matches!(stuck, OperationState::Failed { .. }),

@@ -2,7 +2,7 @@
 
 use cluster::sim::SimulationConfig;
 use types::{
-    action::{Acted, Action, Misuse},
+    action::{Action, ActionOutcome, Misuse},
     id::{RegionId, StoreId},
     raft::Preset,
     scheduler::OperatorRequest,
@@ -12,7 +12,7 @@ use types::{
 
 use crate::support::{Sim, check_replay, peer, set, wait_for_leader, write};
 
-fn led_with(settings: Settings) -> Sim {
+fn cluster_with(settings: Settings) -> Sim {
     let mut config = SimulationConfig::without_faults(settings.seed);
     config.cluster.settings = settings;
     let mut sim = Sim::new(config);
@@ -20,7 +20,7 @@ fn led_with(settings: Settings) -> Sim {
     sim
 }
 
-fn change(name: &str, value: u64) -> Action {
+fn set_action(name: &str, value: u64) -> Action {
     let name = name.to_owned();
     Action::Set { name, value }
 }
@@ -28,7 +28,7 @@ fn change(name: &str, value: u64) -> Action {
 #[test]
 fn runtime_timer_changes_apply_and_replay() {
     for seed in 0..5 {
-        let mut sim = led_with(Settings {
+        let mut sim = cluster_with(Settings {
             seed,
             ..Settings::default()
         });
@@ -62,16 +62,19 @@ fn runtime_timer_changes_apply_and_replay() {
 
 #[test]
 fn timer_changes_are_rejected_with_lease_reads() {
-    let mut sim = led_with(Settings {
+    let mut sim = cluster_with(Settings {
         read_mode: ReadMode::Lease,
         ..Settings::default()
     });
     for name in ["election_ticks", "heartbeat_ticks", "tick_ms"] {
         let name = name.to_owned();
-        let refused = sim.act(change(&name, 7));
+        let refused = sim.act(set_action(&name, 7));
         assert_eq!(refused, Err(Misuse::UnderLease { name }));
     }
-    assert_eq!(sim.act(change("loss_permille", 7)), Ok(Acted::Done));
+    assert_eq!(
+        sim.act(set_action("loss_permille", 7)),
+        Ok(ActionOutcome::Done)
+    );
 }
 
 #[test]
@@ -86,7 +89,7 @@ fn fixed_membership_dialect_rejects_conf_change() {
     let mut sim = Sim::new(config);
     sim.run_ms(5_000);
     let (region, store) = (RegionId::new(1), StoreId::new(4));
-    let by_hand = Action::Admin {
+    let by_admin = Action::Admin {
         store: StoreId::new(1),
         request: AdminRequest {
             region,
@@ -96,7 +99,7 @@ fn fixed_membership_dialect_rejects_conf_change() {
     let by_operator = Action::Operator {
         request: OperatorRequest::AddPeer { region, store },
     };
-    for action in [by_hand, by_operator] {
+    for action in [by_admin, by_operator] {
         assert_eq!(sim.act(action), Err(Misuse::FixedMembership));
     }
     let transfer = Action::Operator {
@@ -105,5 +108,5 @@ fn fixed_membership_dialect_rejects_conf_change() {
             to: StoreId::new(2),
         },
     };
-    assert_eq!(sim.act(transfer), Ok(Acted::Done));
+    assert_eq!(sim.act(transfer), Ok(ActionOutcome::Done));
 }

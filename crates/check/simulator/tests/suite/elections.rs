@@ -5,8 +5,8 @@ use types::{
 };
 
 use crate::support::{
-    Sim, act, agreement, all, cluster_with_leader, commit, converge, crash, default_cluster,
-    isolate, leader, peer, read, set, start, store, submit, wait_for_leader, write,
+    Sim, act, check_agreement, cluster_with_leader, commit_index, converge, crash, default_cluster,
+    isolate, leader, peer, read, set, start, store, store_ids, submit, wait_for_leader, write,
 };
 
 #[test]
@@ -16,11 +16,11 @@ fn new_cluster_elects_leader_within_3_seconds() {
         let elected = sim.run_until_condition(3_000, |sim| leader(sim, &[]).is_some());
         assert!(elected, "seed {seed}");
         sim.run_ms(500);
-        let running = sim.conductor().running();
-        let leads = running
+        let running = sim.conductor().running_stores();
+        let leaders = running
             .iter()
             .filter(|(id, _)| peer(&sim, *id).role == Role::Leader);
-        assert_eq!(leads.count(), 1, "seed {seed}");
+        assert_eq!(leaders.count(), 1, "seed {seed}");
     }
 }
 
@@ -28,19 +28,19 @@ fn new_cluster_elects_leader_within_3_seconds() {
 fn idle_cluster_sends_only_heartbeats() {
     let (mut sim, _) = cluster_with_leader(1);
     let seen = |sim: &Sim| (sim.conductor().event().seq, sim.counts().messages);
-    let others = sim.conductor().running().len() as u64 - 1;
+    let others = sim.conductor().running_stores().len() as u64 - 1;
     sim.run_ms(2_000);
     let before = seen(&sim);
     sim.run_ms(60_000);
     let after = seen(&sim);
     let messages = after.1 - before.1;
     let wakes = after.0 - before.0 - messages;
-    assert!(wakes > 0, "nobody woke");
+    assert!(wakes > 0, "no timer fired");
     // Each heartbeat round has one request and one response per follower.
-    let beats = messages / (2 * others);
+    let heartbeats = messages / (2 * others);
     assert!(
-        wakes.abs_diff(beats) <= 1,
-        "{wakes} wakes, {beats} heartbeats"
+        wakes.abs_diff(heartbeats) <= 1,
+        "{wakes} wakes, {heartbeats} heartbeats"
     );
 }
 
@@ -56,7 +56,7 @@ fn write_is_readable_and_replicated() {
         );
         assert_eq!(read(&mut sim, "other"), None, "seed {seed}");
         sim.run_ms(500);
-        assert_eq!(agreement(&sim), Ok(()), "seed {seed}");
+        assert_eq!(check_agreement(&sim), Ok(()), "seed {seed}");
     }
 }
 
@@ -75,7 +75,7 @@ fn write_survives_leader_crash() {
         );
         start(&mut sim, first);
         sim.run_ms(2_000);
-        assert_eq!(agreement(&sim), Ok(()), "seed {seed}");
+        assert_eq!(check_agreement(&sim), Ok(()), "seed {seed}");
     }
 }
 
@@ -86,15 +86,18 @@ fn minority_cannot_commit_or_elect_leader() {
         let ally = if old == store(1) { store(2) } else { store(1) };
         isolate(&mut sim, &[old, ally]);
         sim.run_ms(50);
-        let stood = commit(&sim, old);
+        let old_commit = commit_index(&sim, old);
         let term = peer(&sim, old).hard_state.term;
         submit(&mut sim, crate::support::put("key", "lost?"), Some(old));
         let new = wait_for_leader(&mut sim, &[old, ally]);
         write(&mut sim, "other", "value");
-        assert!(commit(&sim, new) > stood, "the majority commits");
+        assert!(
+            commit_index(&sim, new) > old_commit,
+            "majority did not commit"
+        );
         assert_eq!(
-            commit(&sim, old),
-            stood,
+            commit_index(&sim, old),
+            old_commit,
             "seed {seed}: the minority committed"
         );
         let elected = leader(&sim, &[new]).filter(|id| peer(&sim, *id).hard_state.term > term);
@@ -112,7 +115,7 @@ fn data_survives_full_cluster_restart() {
             crash(&mut sim, store(id));
         }
         sim.run_ms(1_000);
-        assert_eq!(sim.conductor().running(), []);
+        assert_eq!(sim.conductor().running_stores(), []);
         for id in 1..=5 {
             start(&mut sim, store(id));
         }
@@ -140,25 +143,25 @@ fn in_flight_message_reaches_restarted_store() {
             .messages
             .iter()
             .find(slow)
-            .expect("a heartbeat is on its way");
+            .expect("no heartbeat in flight");
         let follower = message.to;
         crash(&mut sim, follower);
         start(&mut sim, follower);
         sim.run_until(message.due);
         let frame = sim.conductor_mut().frame();
-        let life = frame
+        let shown = frame
             .stores
             .iter()
             .find(|frame| frame.id == follower)
-            .expect("a store");
-        assert_eq!(life.incarnation.get(), 2);
+            .expect("no store");
+        assert_eq!(shown.incarnation.get(), 2);
         assert!(
             !frame.messages.iter().any(|other| other.id == message.id),
-            "it arrived"
+            "message should be delivered"
         );
         assert!(
             !frame.lost.iter().any(|lost| lost.message.id == message.id),
-            "somewhere"
+            "message should not be lost"
         );
     }
 }
@@ -175,19 +178,19 @@ fn crash_drops_inbound_but_not_outbound_messages() {
         .messages
         .iter()
         .rfind(|message| message.from == leader)
-        .expect("on its way");
+        .expect("no message");
     let to = frame
         .messages
         .iter()
         .rfind(|message| message.to == leader)
-        .expect("on its way");
+        .expect("no message");
     sim.run_until(from.due.max(to.due));
     let lost = sim.conductor_mut().frame().lost;
     assert!(!lost.iter().any(|lost| lost.message.id == from.id));
     let lost = lost
         .iter()
         .find(|lost| lost.message.id == to.id)
-        .expect("lost");
+        .expect("message not lost");
     assert_eq!(lost.reason, LossReason::Down);
 }
 
@@ -199,13 +202,13 @@ fn partition_drops_in_flight_message() {
     sim.run_ms(150);
     isolate(&mut sim, &[leader]);
     let frame = sim.conductor_mut().frame();
-    let message = frame.messages.first().expect("on its way");
+    let message = frame.messages.first().expect("no message");
     sim.run_until(message.due);
     let lost = sim.conductor_mut().frame().lost;
     let lost = lost
         .iter()
         .find(|lost| lost.message.id == message.id)
-        .expect("lost");
+        .expect("message not lost");
     assert_eq!(lost.reason, LossReason::Cut);
     assert!(sim.act(Action::Heal).is_ok());
 }
@@ -213,7 +216,7 @@ fn partition_drops_in_flight_message() {
 #[test]
 fn leader_that_cannot_send_is_replaced() {
     let (mut sim, leader) = cluster_with_leader(5);
-    let others = all(&sim).into_iter().filter(|other| *other != leader);
+    let others = store_ids(&sim).into_iter().filter(|other| *other != leader);
     let ways = others.map(|other| (leader, other)).collect();
     act(&mut sim, Action::Block { ways });
     wait_for_leader(&mut sim, &[leader]);
@@ -221,7 +224,7 @@ fn leader_that_cannot_send_is_replaced() {
     assert_eq!(
         sim.conductor().saved().blocked.len(),
         4,
-        "it outlives the page"
+        "blocked links should survive a reload"
     );
     let next = wait_for_leader(&mut sim, &[leader]);
     act(&mut sim, Action::Heal);

@@ -6,7 +6,7 @@ use types::action::Action;
 
 use crate::support::{
     Sim, converge,
-    invariants::{Invariants, acknowledged, check_all_kept},
+    invariants::{Invariants, acknowledged, assert_writes_persisted},
     seconds,
 };
 
@@ -17,7 +17,7 @@ fn check_safety(seed: u64, config: SimulationConfig) -> Run {
     config.host.observe = true;
     let mut sim = Sim::new(config);
     sim.conductor_mut().stop_recording();
-    let mut invariants = Invariants::of(&sim);
+    let mut invariants = Invariants::new(&sim);
     for second in 1..=15 {
         sim.run_until(seconds(second));
         invariants.check_invariants(&mut sim);
@@ -28,7 +28,7 @@ fn check_safety(seed: u64, config: SimulationConfig) -> Run {
     assert_eq!(history.skipped, 0, "seed {seed}");
     let acknowledged = acknowledged(&history);
     sim.run_ms(1_000);
-    check_all_kept(&sim, &acknowledged);
+    assert_writes_persisted(&sim, &acknowledged);
     Run {
         writes: acknowledged.len(),
         leaders: invariants.counts().leaders,
@@ -57,16 +57,16 @@ fn with_faults(seed: u64, kinds: &[FaultKind]) -> SimulationConfig {
 
 #[test]
 fn random_faults_preserve_safety() {
-    survive_all_faults(0..40);
+    check_random_faults(0..40);
 }
 
 #[test]
 #[ignore = "further seeds"]
 fn random_faults_preserve_safety_on_more_seeds() {
-    survive_all_faults(40..100);
+    check_random_faults(40..100);
 }
 
-fn survive_all_faults(seeds: Range<u64>) {
+fn check_random_faults(seeds: Range<u64>) {
     let runs = seeds.end - seeds.start;
     let (mut writes, mut leaders) = (0, 0);
     for seed in seeds {
@@ -76,12 +76,9 @@ fn survive_all_faults(seeds: Range<u64>) {
     }
     assert!(
         writes as u64 > 50 * runs,
-        "only {writes} writes were acknowledged: the runs show little"
+        "only {writes} writes were acknowledged"
     );
-    assert!(
-        leaders > 2 * runs,
-        "only {leaders} elections were won: the runs show little"
-    );
+    assert!(leaders > 2 * runs, "only {leaders} elections were won");
 }
 
 #[test]
@@ -119,7 +116,7 @@ fn unreliable_host_preserves_safety() {
         let run = check_safety(seed, config);
         let seen = run.sim.counts();
         let seen = [
-            seen.late_answers,
+            seen.late_outputs,
             seen.late_disks,
             seen.late_loads,
             seen.crashes_unanswered,
@@ -132,6 +129,6 @@ fn unreliable_host_preserves_safety() {
     }
     assert!(
         counts.iter().all(|count| *count > 5),
-        "{counts:?}: too little happened"
+        "too few host faults: {counts:?}"
     );
 }

@@ -2,7 +2,7 @@ use std::collections::BTreeSet;
 
 use cluster::sim::{HostConfig, SimulationConfig};
 use types::{
-    frame::{Life, OPERATIONS_SHOWN, StoreFrame},
+    frame::{MAX_FRAME_OPERATIONS, ProcessStatus, StoreFrame},
     id::StoreId,
     raft::Role,
     time::VirtualTime,
@@ -10,7 +10,7 @@ use types::{
 };
 
 use crate::support::{
-    Sim, admin, all, cluster_with_leader, frame, isolate, peer, put, split_at, submit,
+    Sim, admin, cluster_with_leader, frame, isolate, peer, put, split_at, store_ids, submit,
     wait_for_leader, write,
 };
 
@@ -24,23 +24,23 @@ fn frame_matches_store_state() {
         for moment in 1..=80 {
             sim.run_until(VirtualTime::new(moment * 100_000));
             let frame = sim.conductor_mut().frame();
-            for (id, incarnation) in sim.conductor().running() {
+            for (id, incarnation) in sim.conductor().running_stores() {
                 let shown = frame
                     .stores
                     .iter()
                     .find(|store| store.id == id)
-                    .expect("shown");
+                    .expect("no store");
                 assert_eq!(shown.incarnation, incarnation);
-                check_equal(seed, shown, &peer(&sim, id));
+                assert_frame_matches(seed, shown, &peer(&sim, id));
             }
         }
     }
 }
 
-fn check_equal(seed: u64, shown: &StoreFrame, view: &PeerView) {
+fn assert_frame_matches(seed: u64, shown: &StoreFrame, view: &PeerView) {
     let name = format!("seed {seed}: {}", shown.id);
     let store = |peer: types::id::PeerId| StoreId::new(peer.get());
-    assert_eq!(shown.life, Life::Up, "{name}");
+    assert_eq!(shown.life, ProcessStatus::Up, "{name}");
     assert_eq!(shown.role, view.role, "{name}");
     assert_eq!(shown.term, view.hard_state.term, "{name}");
     assert_eq!(shown.vote, view.hard_state.vote.map(store), "{name}");
@@ -87,12 +87,12 @@ fn in_flight_messages_are_unique_and_not_yet_due() {
 
 #[test]
 fn every_message_appears_at_any_frame_rate() {
-    let seen = |apart_ms: u64| {
+    let seen = |interval_ms: u64| {
         let (mut sim, _) = cluster_with_leader(3);
         sim.conductor_mut().frame();
         let mut seen = BTreeSet::new();
-        for _ in 0..3_000 / apart_ms {
-            sim.run_ms(apart_ms);
+        for _ in 0..3_000 / interval_ms {
+            sim.run_ms(interval_ms);
             let frame = sim.conductor_mut().frame();
             let messages = frame.messages.iter().chain(&frame.arrived);
             seen.extend(messages.map(|message| message.id));
@@ -118,14 +118,14 @@ fn frame_limits_operations_and_counts_skipped_facts() {
         .iter()
         .map(|operation| operation.id)
         .collect();
-    assert_eq!(shown, ids[100 - OPERATIONS_SHOWN..]);
-    assert_eq!(frame.facts.len(), types::frame::FACTS_SHOWN);
+    assert_eq!(shown, ids[100 - MAX_FRAME_OPERATIONS..]);
+    assert_eq!(frame.facts.len(), types::frame::MAX_FRAME_FACTS);
     assert!(frame.facts_skipped > 0);
     let frame = sim.conductor_mut().frame();
     assert_eq!(
         (frame.facts.len(), frame.facts_skipped),
         (0, 0),
-        "facts come once"
+        "facts should be reported only once"
     );
 }
 
@@ -141,12 +141,12 @@ fn crashed_store_shows_last_known_state() {
         .stores
         .iter()
         .find(|store| store.id == leader)
-        .expect("shown");
+        .expect("no store");
     assert_eq!(
         (&shown.life, shown.last, shown.timer),
-        (&Life::Crashed, last, None)
+        (&ProcessStatus::Crashed, last, None)
     );
-    assert_eq!(frame.stores.len(), all(&sim).len());
+    assert_eq!(frame.stores.len(), store_ids(&sim).len());
 }
 
 #[test]
@@ -156,7 +156,7 @@ fn crashed_store_shows_pending_write_until_restart() {
     let writing = |sim: &mut Sim| {
         let frame = sim.conductor_mut().frame();
         let shown = frame.stores.into_iter().find(|store| store.id == leader);
-        shown.expect("shown").writing
+        shown.expect("no store").writing
     };
     assert!(sim.run_until_condition(1_000, |sim| writing(sim).is_some()));
     let cycle = writing(&mut sim);
@@ -178,7 +178,7 @@ fn frame_maps_operation_to_log_entry() {
     };
     assert_eq!(logged.operation, written);
     let stores = frame.stores.iter().find(|store| store.id == leader);
-    let entries = &stores.expect("it is there").entries;
+    let entries = &stores.expect("store not in frame").entries;
     let entry = entries.iter().find(|entry| entry.index == logged.at.index);
     assert_eq!(entry.map(|entry| entry.term), Some(logged.at.term));
     assert_eq!(logged.region, frame.region.id);
@@ -201,8 +201,8 @@ fn isolated_leader_shows_its_own_stale_view() {
     let frame = frame(&mut sim);
     assert_eq!(frame.regions.len(), 2);
     for store in &frame.stores {
-        let members = store.members.as_ref().expect("it has a membership");
-        assert_eq!(members.voters, all(&sim));
+        let members = store.members.as_ref().expect("no membership");
+        assert_eq!(members.voters, store_ids(&sim));
         if store.id == old {
             assert_eq!(store.roles, [(frame.region.id, Role::Leader)]);
             assert_eq!(store.received_at.len(), 4);

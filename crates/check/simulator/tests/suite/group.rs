@@ -33,18 +33,18 @@ fn raw_group_is_safe_under_faults_and_replays() {
         }
         config.host.observe = true;
         let mut sim = Group::new(config);
-        let mut invariants = Invariants::of(&sim);
+        let mut invariants = Invariants::new(&sim);
         sim.run_until(until);
         invariants.check_invariants(&mut sim);
         applied += sim
             .node(StoreId::new(1))
             .map_or(0, |node| node.data().len());
-        let recording = Recording::decode(sim.recording()).expect("our own recording");
+        let recording = Recording::decode(sim.recording()).expect("invalid recording");
         let replayed = replay_nodes::<GroupNode>(&recording, &GroupSetup::default());
-        let replayed = replayed.expect("it comes out again");
+        let replayed = replayed.expect("replay diverged");
         assert_eq!(replayed.segments, [sim.end()], "seed {seed}");
     }
-    assert!(applied > 20, "{applied} keys: the groups did little");
+    assert!(applied > 20, "{applied} keys were applied, too few");
 }
 
 #[test]
@@ -59,11 +59,11 @@ fn raw_group_converges_after_healing() {
         sim.run_ms(10_000);
         let stores = 1..=sim.conductor().settings().stores;
         let nodes: Vec<&GroupNode> = stores.filter_map(|id| sim.node(StoreId::new(id))).collect();
-        let leads = nodes
+        let leaders = nodes
             .iter()
             .filter(|node| node.raft().role() == Role::Leader)
             .count();
-        assert_eq!(leads, 1, "seed {seed}");
+        assert_eq!(leaders, 1, "seed {seed}");
         let commit = nodes[0].raft().commit();
         assert!(
             nodes.iter().all(|node| node.raft().commit() == commit),
@@ -73,7 +73,7 @@ fn raw_group_converges_after_healing() {
 }
 
 /// Four stores. The first three form a group.
-fn three_of_four(preset: Preset) -> (Group, GroupSetup) {
+fn three_voter_group(preset: Preset) -> (Group, GroupSetup) {
     let mut config = SimulationConfig::without_faults(7);
     config.cluster.settings.stores = 4;
     config.cluster.settings.preset = preset;
@@ -84,19 +84,19 @@ fn three_of_four(preset: Preset) -> (Group, GroupSetup) {
     };
     setup.host_options.reads_by_index = true;
     let mut sim = Group::with_setup(config, setup.clone());
-    let led = sim.run_until_condition(10_000, |sim| leader(sim).is_some());
-    assert!(led, "nobody leads after 10 s");
+    let elected = sim.run_until_condition(10_000, |sim| leader(sim).is_some());
+    assert!(elected, "no leader after 10 s");
     (sim, setup)
 }
 
-fn all(sim: &Group) -> impl Iterator<Item = (StoreId, &GroupNode)> {
+fn running_nodes(sim: &Group) -> impl Iterator<Item = (StoreId, &GroupNode)> {
     let stores = (1..=sim.conductor().settings().stores).map(StoreId::new);
     stores.filter_map(|store| Some((store, sim.node(store)?)))
 }
 
 /// The leader with the highest term.
 fn leader(sim: &Group) -> Option<StoreId> {
-    let leaders = all(sim).filter(|(_, node)| node.raft().role() == Role::Leader);
+    let leaders = running_nodes(sim).filter(|(_, node)| node.raft().role() == Role::Leader);
     let newest = leaders.max_by_key(|(_, node)| node.raft().term());
     newest.map(|(store, _)| store)
 }
@@ -107,8 +107,8 @@ fn admin(sim: &mut Group, store: StoreId, command: AdminCommand) {
     assert!(sim.act(Action::Admin { store, request }).is_ok());
 }
 
-fn change(sim: &mut Group, change: SingleChange) {
-    let leader = leader(sim).expect("a leader");
+fn change_membership(sim: &mut Group, change: SingleChange) {
+    let leader = leader(sim).expect("no leader");
     let change = ConfChange::single(change);
     admin(sim, leader, AdminCommand::ChangePeers { change });
 }
@@ -128,75 +128,82 @@ fn value(sim: &Group, store: StoreId, key: &str) -> Option<Bytes> {
 }
 
 fn voters(ids: &[u64]) -> ConfState {
-    ConfState::of_voters(ids.iter().copied().map(PeerId::new).collect())
+    ConfState::from_voters(ids.iter().copied().map(PeerId::new).collect())
 }
 
 #[test]
 fn added_peer_gets_snapshot_and_persists_membership() {
-    let (mut sim, setup) = three_of_four(Preset::TinyKv);
+    let (mut sim, setup) = three_voter_group(Preset::TinyKv);
     let newcomer = StoreId::new(4);
     put(&mut sim, "a", "1");
     assert_eq!(
-        sim.node(newcomer).expect("it runs").raft().conf_state(),
+        sim.node(newcomer)
+            .expect("node is down")
+            .raft()
+            .conf_state(),
         &ConfState::default()
     );
-    change(&mut sim, SingleChange::AddVoter(PeerId::new(4)));
+    change_membership(&mut sim, SingleChange::AddVoter(PeerId::new(4)));
     sim.run_ms(1_000);
-    let node = sim.node(newcomer).expect("it runs");
+    let node = sim.node(newcomer).expect("node is down");
     assert_eq!(node.raft().conf_state(), &voters(&[1, 2, 3, 4]));
-    let begins = node.raft().log().truncated().index;
+    let truncated = node.raft().log().truncated().index;
     assert!(
-        begins > LogIndex::new(5),
-        "its log begins with a snapshot, not at {begins}"
+        truncated > LogIndex::new(5),
+        "expected a snapshot, but the log starts at {truncated}"
     );
     put(&mut sim, "b", "2");
     assert!(sim.act(Action::Crash { store: newcomer }).is_ok());
     assert!(sim.act(Action::Start { store: newcomer }).is_ok());
     sim.run_ms(1_000);
-    let node = sim.node(newcomer).expect("it runs again");
+    let node = sim.node(newcomer).expect("node is down");
     assert_eq!(node.raft().conf_state(), &voters(&[1, 2, 3, 4]));
-    assert_eq!(node.raft().log().truncated().index, begins);
+    assert_eq!(node.raft().log().truncated().index, truncated);
     assert_eq!(value(&sim, newcomer, "a"), Some(Bytes::from_static(b"1")));
     assert_eq!(value(&sim, newcomer, "b"), Some(Bytes::from_static(b"2")));
-    let recording = Recording::decode(sim.recording()).expect("our own recording");
-    let replayed = replay_nodes::<GroupNode>(&recording, &setup).expect("it comes out again");
+    let recording = Recording::decode(sim.recording()).expect("invalid recording");
+    let replayed = replay_nodes::<GroupNode>(&recording, &setup).expect("replay diverged");
     assert_eq!(replayed.segments, [sim.end()]);
 }
 
 #[test]
 fn compaction_survives_restart() {
-    let (mut sim, _) = three_of_four(Preset::Etcd);
+    let (mut sim, _) = three_voter_group(Preset::Etcd);
     for nth in 0..6 {
         put(&mut sim, "a", &nth.to_string());
     }
-    let store = leader(&sim).expect("a leader");
-    let applied = sim.node(store).expect("it runs").raft().applied_index();
+    let store = leader(&sim).expect("no leader");
+    let applied = sim
+        .node(store)
+        .expect("node is down")
+        .raft()
+        .applied_index();
     admin(&mut sim, store, AdminCommand::CompactLog { keep: 2 });
     sim.run_ms(200);
-    let begins = |sim: &Group| {
-        let log = sim.node(store).expect("it runs").raft().log();
+    let truncated = |sim: &Group| {
+        let log = sim.node(store).expect("node is down").raft().log();
         log.truncated().index.get()
     };
-    assert_eq!(begins(&sim), applied.get() - 2);
+    assert_eq!(truncated(&sim), applied.get() - 2);
     assert!(sim.act(Action::Crash { store }).is_ok());
     assert!(sim.act(Action::Start { store }).is_ok());
     sim.run_ms(2_000);
-    assert_eq!(begins(&sim), applied.get() - 2);
+    assert_eq!(truncated(&sim), applied.get() - 2);
     assert_eq!(value(&sim, store, "a"), Some(Bytes::from_static(b"5")));
 }
 
 #[test]
 fn removed_leader_is_replaced_in_both_dialects() {
     for preset in [Preset::TinyKv, Preset::Etcd] {
-        let (mut sim, _) = three_of_four(preset);
-        let removed = leader(&sim).expect("a leader");
-        change(&mut sim, SingleChange::Remove(PeerId::new(removed.get())));
+        let (mut sim, _) = three_voter_group(preset);
+        let removed = leader(&sim).expect("no leader");
+        change_membership(&mut sim, SingleChange::Remove(PeerId::new(removed.get())));
         let replaced = sim.run_until_condition(10_000, |sim| {
             leader(sim).is_some_and(|leader| leader != removed)
         });
-        assert!(replaced, "{preset:?}: nobody else leads after 10 s");
+        assert!(replaced, "{preset:?}: no new leader after 10 s");
         put(&mut sim, "a", "1");
-        let store = leader(&sim).expect("a leader");
+        let store = leader(&sim).expect("no leader");
         assert_eq!(value(&sim, store, "a"), Some(Bytes::from_static(b"1")));
         assert_eq!(value(&sim, removed, "a"), None);
     }
@@ -204,20 +211,25 @@ fn removed_leader_is_replaced_in_both_dialects() {
 
 #[test]
 fn admin_can_transfer_leadership() {
-    let (mut sim, _) = three_of_four(Preset::Etcd);
-    let before = leader(&sim).expect("a leader");
+    let (mut sim, _) = three_voter_group(Preset::Etcd);
+    let before = leader(&sim).expect("no leader");
     let to = PeerId::new(before.get() % 3 + 1);
     admin(&mut sim, before, AdminCommand::TransferLeader { to });
     let soon = sim.run_until_condition(300, |sim| leader(sim) == Some(StoreId::new(to.get())));
-    assert!(soon, "{:?} leads", leader(&sim));
+    assert!(soon, "leader is {:?}", leader(&sim));
 }
 
 #[test]
 fn follower_read_appends_no_log_entry() {
-    let (mut sim, _) = three_of_four(Preset::Etcd);
+    let (mut sim, _) = three_voter_group(Preset::Etcd);
     put(&mut sim, "a", "1");
-    let leader = leader(&sim).expect("a leader");
-    let last = sim.node(leader).expect("it runs").raft().log().last_index();
+    let leader = leader(&sim).expect("no leader");
+    let last = sim
+        .node(leader)
+        .expect("node is down")
+        .raft()
+        .log()
+        .last_index();
     let follower = StoreId::new(leader.get() % 3 + 1);
     let key = Bytes::from_static(b"a");
     let command = Command::get(key);
@@ -225,14 +237,19 @@ fn follower_read_appends_no_log_entry() {
     assert!(sim.act(Action::Submit { command, via }).is_ok());
     sim.run_ms(500);
     let operation = sim.conductor_mut().frame().operations.pop();
-    let operation = operation.expect("the operation is remembered");
-    let words = format!("{:?}", operation.state);
+    let operation = operation.expect("operation not in frame");
+    let state = format!("{:?}", operation.state);
     assert!(
-        words.starts_with("Done") && words.contains("b\"1\""),
-        "{words}"
+        state.starts_with("Done") && state.contains("b\"1\""),
+        "{state}"
     );
     assert_eq!(operation.asked, via);
-    let now = sim.node(leader).expect("it runs").raft().log().last_index();
+    let now = sim
+        .node(leader)
+        .expect("node is down")
+        .raft()
+        .log()
+        .last_index();
     assert_eq!(now, last);
 }
 
@@ -240,23 +257,23 @@ fn follower_read_appends_no_log_entry() {
 fn trial_is_deterministic() {
     for preset in Preset::ALL {
         let trial = Trial::new(3, preset);
-        let first = run(&trial).expect("a sound trial");
+        let first = run(&trial).expect("trial failed");
         assert_eq!(run(&trial), Ok(first));
     }
 }
 
 #[test]
 fn trial_detects_peers_granting_every_vote() {
-    static EVERYBODY: Rules = Rules {
+    static GRANTS_EVERY_VOTE: Rules = Rules {
         decide_vote: |_| VoteVerdict::Granted,
         ..CORRECT
     };
     let broken = |seed| Trial {
-        rules: &EVERYBODY,
+        rules: &GRANTS_EVERY_VOTE,
         ..Trial::new(seed, Preset::TinyKv)
     };
     let failure = (0..20).find_map(|seed| run(&broken(seed)).err());
-    let failure = failure.expect("somebody notices");
+    let failure = failure.expect("bug was not detected");
     assert!(matches!(failure.reason, Reason::Violation(_)), "{failure}");
     assert_eq!(failure.to_string().lines().count(), 1);
 }

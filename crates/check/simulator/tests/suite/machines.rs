@@ -10,9 +10,9 @@ use cluster::{
 use invariants::Invariant;
 use raftstore::audit;
 use types::{
-    action::{Acted, Action, DISK_STALL_MS, Identity, Misuse},
+    action::{Action, ActionOutcome, DISK_STALL_MS, Identity, Misuse},
     disk::{Row, Table},
-    frame::{Life, MessageDetail, OperationState, StoreFrame},
+    frame::{MessageDetail, OperationState, ProcessStatus, StoreFrame},
     id::StoreId,
     io::Stop,
     raft::{LogIndex, Role},
@@ -21,20 +21,22 @@ use types::{
 };
 
 use crate::support::{
-    Sim, act, admin, all, check_replay, cluster_with_leader, commit, converge, crash,
-    default_cluster, done, frame, get, leader, peer, put, read, regions_of, seconds, set, split_at,
-    start, state, store, submit, wait_for_leader, write,
+    Sim, act, admin, check_replay, cluster_with_leader, commit_index, converge, crash,
+    default_cluster, frame, get, leader, peer, put, read, region_count, seconds, set, split_at,
+    start, state, store, store_ids, submit, wait_for_leader, wait_for_result, write,
 };
 
-fn shown(sim: &mut Sim, id: StoreId) -> Option<StoreFrame> {
+fn store_frame(sim: &mut Sim, id: StoreId) -> Option<StoreFrame> {
     let stores = frame(sim).stores;
     stores.into_iter().find(|store| store.id == id)
 }
 
 fn follower(sim: &Sim) -> StoreId {
-    let led_by = leader(sim, &[]);
-    let mut others = all(sim).into_iter().filter(|id| Some(*id) != led_by);
-    others.next().expect("a store that follows")
+    let leader_id = leader(sim, &[]);
+    let mut others = store_ids(sim)
+        .into_iter()
+        .filter(|id| Some(*id) != leader_id);
+    others.next().expect("no follower")
 }
 
 #[test]
@@ -42,12 +44,16 @@ fn paused_leader_steps_down_after_resume() {
     let (mut sim, old) = cluster_with_leader(1);
     act(&mut sim, Action::Pause { store: old });
     assert_eq!(
-        shown(&mut sim, old).map(|store| store.life),
-        Some(Life::Paused)
+        store_frame(&mut sim, old).map(|store| store.life),
+        Some(ProcessStatus::Paused)
     );
     let new = wait_for_leader(&mut sim, &[old]);
     write(&mut sim, "key", "value");
-    assert_eq!(peer(&sim, old).role, Role::Leader, "it did not hear of it");
+    assert_eq!(
+        peer(&sim, old).role,
+        Role::Leader,
+        "paused leader changed role"
+    );
     act(&mut sim, Action::Resume { store: old });
     sim.run_ms(500);
     assert_eq!(peer(&sim, old).role, Role::Follower);
@@ -68,8 +74,8 @@ fn paused_store_is_silent_and_rejects_second_pause() {
     // Messages that it sent before may be in flight.
     sim.run_ms(100);
     let sent = |sim: &mut Sim| {
-        let flying = frame(sim).messages;
-        flying
+        let in_flight = frame(sim).messages;
+        in_flight
             .iter()
             .filter(|message| message.from == store)
             .count()
@@ -93,26 +99,26 @@ fn paused_store_is_silent_and_rejects_second_pause() {
 
 #[test]
 fn store_with_fast_clock_campaigns_first() {
-    let mut firsts = 0;
+    let mut wins = 0;
     for seed in 0..20 {
         let mut sim = default_cluster(seed);
         let store = store(3);
-        let rate = ClockRate { ahead: 2, of: 1 };
+        let rate = ClockRate { numer: 2, denom: 1 };
         act(&mut sim, Action::Drift { store, rate });
-        firsts += u32::from(wait_for_leader(&mut sim, &[]) == store);
+        wins += u32::from(wait_for_leader(&mut sim, &[]) == store);
         assert_eq!(
-            shown(&mut sim, store).map(|store| store.clock_rate),
+            store_frame(&mut sim, store).map(|store| store.clock_rate),
             Some(rate)
         );
         sim.run_ms(300);
-        let rate = ClockRate { ahead: 1, of: 2 };
+        let rate = ClockRate { numer: 1, denom: 2 };
         act(&mut sim, Action::Drift { store, rate });
         write(&mut sim, "key", "value");
         converge(&mut sim);
         check_replay(&mut sim);
     }
-    assert!(firsts >= 18, "the fast clock came first in {firsts} of 20");
-    let rate = ClockRate { ahead: 3, of: 1 };
+    assert!(wins >= 18, "the fast clock won only {wins} of 20");
+    let rate = ClockRate { numer: 3, denom: 1 };
     let drift = Action::Drift {
         store: store(1),
         rate,
@@ -130,7 +136,10 @@ fn lease_expires_before_election_under_max_drift() {
         write(&mut sim, "key", "old");
         let rate = ClockRate::HALF;
         act(&mut sim, Action::Drift { store: old, rate });
-        let others: Vec<StoreId> = all(&sim).into_iter().filter(|id| *id != old).collect();
+        let others: Vec<StoreId> = store_ids(&sim)
+            .into_iter()
+            .filter(|id| *id != old)
+            .collect();
         for &store in &others {
             let rate = ClockRate::DOUBLE;
             act(&mut sim, Action::Drift { store, rate });
@@ -143,20 +152,23 @@ fn lease_expires_before_election_under_max_drift() {
         let answered = matches!(state(&mut sim, read), OperationState::Done { .. });
         assert!(
             !answered,
-            "seed {seed}: {old} answers although others may lead"
+            "seed {seed}: {old} served a read after its lease expired"
         );
     }
 }
 
 #[test]
 fn full_disk_blocks_acks_until_space_is_freed() {
-    let (mut sim, led_by) = cluster_with_leader(3);
+    let (mut sim, leader_id) = cluster_with_leader(3);
     let settings = *sim.conductor().settings();
-    let full: Vec<StoreId> = all(&sim).into_iter().filter(|id| *id != led_by).collect();
+    let full: Vec<StoreId> = store_ids(&sim)
+        .into_iter()
+        .filter(|id| *id != leader_id)
+        .collect();
     for store in full.clone() {
         act(&mut sim, Action::FillDisk { store, full: true });
     }
-    let before = commit(&sim, led_by);
+    let before = commit_index(&sim, leader_id);
     let id = submit(&mut sim, put("key", "value"), None);
     sim.run_ms(settings.client_timeout_ms + 500);
     assert!(matches!(
@@ -164,12 +176,12 @@ fn full_disk_blocks_acks_until_space_is_freed() {
         OperationState::Unknown { .. }
     ));
     assert_eq!(
-        commit(&sim, led_by),
+        commit_index(&sim, leader_id),
         before,
-        "only the leader has it on its disk"
+        "entry committed without a quorum"
     );
     for store in full.clone() {
-        let shown = shown(&mut sim, store).expect("it is there");
+        let shown = store_frame(&mut sim, store).expect("store not in frame");
         assert!(shown.disk_full && shown.writing.is_some(), "{shown:?}");
     }
     assert!(sim.counts().full_disks > 0);
@@ -177,7 +189,8 @@ fn full_disk_blocks_acks_until_space_is_freed() {
     for &store in &full[..full.len() / 2] {
         act(&mut sim, Action::FillDisk { store, full: false });
     }
-    let committed = |sim: &mut Sim| leader(sim, &[]).is_some_and(|id| commit(sim, id) > before);
+    let committed =
+        |sim: &mut Sim| leader(sim, &[]).is_some_and(|id| commit_index(sim, id) > before);
     assert!(sim.run_until_condition(10_000, committed));
     for store in full {
         act(&mut sim, Action::FillDisk { store, full: false });
@@ -189,19 +202,26 @@ fn full_disk_blocks_acks_until_space_is_freed() {
 
 #[test]
 fn stalled_disk_delays_commit() {
-    let (mut sim, led_by) = cluster_with_leader(3);
-    let others: Vec<StoreId> = all(&sim).into_iter().filter(|id| *id != led_by).collect();
+    let (mut sim, leader_id) = cluster_with_leader(3);
+    let others: Vec<StoreId> = store_ids(&sim)
+        .into_iter()
+        .filter(|id| *id != leader_id)
+        .collect();
     for &store in &others {
         act(&mut sim, Action::StallDisk { store });
     }
-    let before = commit(&sim, led_by);
+    let before = commit_index(&sim, leader_id);
     submit(&mut sim, put("key", "value"), None);
     sim.run_ms(DISK_STALL_MS - 500);
-    assert_eq!(commit(&sim, led_by), before, "no other disk has it");
-    let shown = shown(&mut sim, others[0]).expect("it is there");
+    assert_eq!(
+        commit_index(&sim, leader_id),
+        before,
+        "committed without a quorum"
+    );
+    let shown = store_frame(&mut sim, others[0]).expect("store not in frame");
     assert!(shown.writing.is_some(), "{shown:?}");
     sim.run_ms(1_000);
-    assert!(leader(&sim, &[]).is_some_and(|id| commit(&sim, id) > before));
+    assert!(leader(&sim, &[]).is_some_and(|id| commit_index(&sim, id) > before));
     converge(&mut sim);
     assert_eq!(read(&mut sim, "key").as_deref(), Some("value"));
     check_replay(&mut sim);
@@ -234,9 +254,9 @@ fn corrupt_row_prevents_start_until_wipe() {
         let (mut sim, _) = cluster_with_leader(4);
         write(&mut sim, "key", "value");
         sim.run_ms(500);
-        sim.disk(follower(&sim)).expect("it has one").rows().size()
+        sim.disk(follower(&sim)).expect("no disk").rows().size()
     };
-    for nth in 0..u64::try_from(rows).expect("few rows") {
+    for nth in 0..u64::try_from(rows).expect("row count fits in u64") {
         let (mut sim, _) = cluster_with_leader(4);
         write(&mut sim, "key", "value");
         sim.run_ms(500);
@@ -250,21 +270,24 @@ fn corrupt_row_prevents_start_until_wipe() {
         for _ in 0..2 {
             start(&mut sim, store);
             sim.run_ms(500);
-            let life = shown(&mut sim, store).map(|store| store.life);
+            let status = store_frame(&mut sim, store).map(|store| store.life);
             assert!(
-                matches!(life, Some(Life::Stopped(Stop::CorruptRow { .. }))),
-                "row {nth}: {life:?}"
+                matches!(
+                    status,
+                    Some(ProcessStatus::Stopped(Stop::CorruptRow { .. }))
+                ),
+                "row {nth}: {status:?}"
             );
         }
         let identity = Identity::New;
         let replacement = StoreId::new(sim.conductor().settings().stores + 1);
         let wiped = sim.act(Action::Wipe { store, identity });
-        assert_eq!(wiped, Ok(Acted::ReturnsAs(replacement)));
+        assert_eq!(wiped, Ok(ActionOutcome::StoreAssigned(replacement)));
         sim.run_ms(500);
-        assert_eq!(shown(&mut sim, store), None, "its id is never used again");
+        assert_eq!(store_frame(&mut sim, store), None, "old ID was reused");
         assert_eq!(
-            shown(&mut sim, replacement).map(|store| store.life),
-            Some(Life::Up)
+            store_frame(&mut sim, replacement).map(|store| store.life),
+            Some(ProcessStatus::Up)
         );
         assert_eq!(read(&mut sim, "key").as_deref(), Some("value"));
         check_replay(&mut sim);
@@ -275,31 +298,38 @@ fn corrupt_row_prevents_start_until_wipe() {
 fn wiped_store_keeps_faults_and_id_after_reload() {
     let (mut sim, _) = cluster_with_leader(5);
     let store = follower(&sim);
-    let others = all(&sim).into_iter().filter(|id| *id != store).collect();
+    let others = store_ids(&sim)
+        .into_iter()
+        .filter(|id| *id != store)
+        .collect();
     let groups = vec![vec![store], others];
     act(&mut sim, Action::Partition { groups });
     act(&mut sim, Action::FillDisk { store, full: true });
     crash(&mut sim, store);
     let identity = Identity::New;
-    let Ok(Acted::ReturnsAs(replacement)) = sim.act(Action::Wipe { store, identity }) else {
-        panic!("it is down");
+    let Ok(ActionOutcome::StoreAssigned(replacement)) = sim.act(Action::Wipe { store, identity })
+    else {
+        panic!("action was rejected");
     };
     sim.reload();
     sim.run_ms(500);
     let cut = frame(&mut sim).cut;
     assert_eq!(cut[0], vec![replacement]);
-    let shown = shown(&mut sim, replacement).expect("it is there");
-    assert!(shown.disk_full && shown.life == Life::Up, "{shown:?}");
+    let shown = store_frame(&mut sim, replacement).expect("store not in frame");
+    assert!(
+        shown.disk_full && shown.life == ProcessStatus::Up,
+        "{shown:?}"
+    );
     write(&mut sim, "key", "value");
     check_replay(&mut sim);
 }
 
 /// Wipes followers one at a time, and returns the resulting violation, if any.
-fn forgetful(seed: u64, identity: Identity) -> Option<invariants::Violation> {
+fn wipe_followers(seed: u64, identity: Identity) -> Option<invariants::Violation> {
     let mut config = SimulationConfig::without_faults(seed);
     config.host.observe = true;
     let mut sim = Sim::new(config);
-    let mut watch = new_checker(sim.conductor().region());
+    let mut checker = new_checker(sim.conductor().region());
     for _ in 0..2 {
         wait_for_leader(&mut sim, &[]);
         write(&mut sim, "key", "value");
@@ -307,7 +337,7 @@ fn forgetful(seed: u64, identity: Identity) -> Option<invariants::Violation> {
         crash(&mut sim, store);
         assert!(sim.act(Action::Wipe { store, identity }).is_ok());
         sim.run_ms(1_000);
-        if let Err(violation) = check_events(&mut watch, &sim.take_observed()) {
+        if let Err(violation) = check_events(&mut checker, &sim.take_observed()) {
             return Some(*violation);
         }
         if identity == Identity::New {
@@ -320,10 +350,10 @@ fn forgetful(seed: u64, identity: Identity) -> Option<invariants::Violation> {
 #[test]
 fn wipe_is_violation_only_if_id_is_kept() {
     for seed in 0..10 {
-        let violation = forgetful(seed, Identity::Kept);
-        let violation = violation.expect("what it forgot is missed");
+        let violation = wipe_followers(seed, Identity::Kept);
+        let violation = violation.expect("data loss was not detected");
         assert_eq!(violation.invariant, Invariant::Monotonic, "{violation}");
-        assert_eq!(forgetful(seed, Identity::New), None, "seed {seed}");
+        assert_eq!(wipe_followers(seed, Identity::New), None, "seed {seed}");
     }
 }
 
@@ -346,13 +376,13 @@ fn every_crash_point_preserves_invariants() {
                 config.script.push((seconds(turn), step));
             }
             let mut sim = Sim::new(config);
-            let mut watch = new_checker(sim.conductor().region());
+            let mut checker = new_checker(sim.conductor().region());
             for _ in 0..100 {
                 sim.run_ms(80);
-                check_events(&mut watch, &sim.take_observed()).expect("nothing is broken");
+                check_events(&mut checker, &sim.take_observed()).expect("invariant violated");
             }
             converge(&mut sim);
-            check_events(&mut watch, &sim.take_observed()).expect("nothing is broken");
+            check_events(&mut checker, &sim.take_observed()).expect("invariant violated");
             check_replay(&mut sim);
             let counts = sim.counts();
             fired[nth] += [
@@ -366,26 +396,26 @@ fn every_crash_point_preserves_invariants() {
 }
 
 /// Steps one event at a time until the store is down, since its host restarts it soon after.
-fn until_dead(sim: &mut Sim, id: StoreId) {
+fn step_until_down(sim: &mut Sim, id: StoreId) {
     for _ in 0..10_000 {
         if sim.node(id).is_none() {
             return;
         }
         sim.step();
     }
-    panic!("{id} lives on");
+    panic!("{id} did not crash");
 }
 
 /// Whether the store has an in-flight acknowledgment of an entry after `index`.
 fn has_acked(sim: &mut Sim, id: StoreId, index: LogIndex) -> bool {
     let messages = frame(sim).messages.into_iter();
-    let mut its_own = messages.filter(|message| message.from == id);
-    its_own.any(|message| matches!(message.detail, MessageDetail::Matched(to) if to > index))
+    let mut sent = messages.filter(|message| message.from == id);
+    sent.any(|message| matches!(message.detail, MessageDetail::Matched(to) if to > index))
 }
 
 #[test]
 fn crash_point_determines_write_and_ack() {
-    for (point, has_it, says_it) in [
+    for (point, is_written, is_acked) in [
         (CrashPoint::BeforeWrite, false, false),
         (CrashPoint::AfterWrite, true, false),
         (CrashPoint::AfterMessages, true, true),
@@ -394,16 +424,16 @@ fn crash_point_determines_write_and_ack() {
             let (mut sim, _) = cluster_with_leader(seed);
             sim.run_ms(500);
             let id = follower(&sim);
-            let before = sim.disk(id).expect("it has one").cycle();
+            let before = sim.disk(id).expect("no disk").cycle();
             let last = peer(&sim, id).last.index;
             set(&mut sim, "disk_ms_max", 200);
             sim.crash_at(id, point);
             let put = submit(&mut sim, put("key", "value"), None);
-            until_dead(&mut sim, id);
-            assert_eq!(has_acked(&mut sim, id, last), says_it, "seed {seed}");
-            let after = sim.disk(id).expect("it has one").cycle();
-            assert_eq!(after > before, has_it, "seed {seed}: {before} {after}");
-            done(&mut sim, put);
+            step_until_down(&mut sim, id);
+            assert_eq!(has_acked(&mut sim, id, last), is_acked, "seed {seed}");
+            let after = sim.disk(id).expect("no disk").cycle();
+            assert_eq!(after > before, is_written, "seed {seed}: {before} {after}");
+            wait_for_result(&mut sim, put);
             converge(&mut sim);
         }
     }
@@ -417,16 +447,16 @@ fn split_is_atomic_across_crash() {
         let settings = &mut config.cluster.settings;
         (settings.stores, settings.scheduler) = (3, true);
         let mut sim = Sim::new(config);
-        let led_by = wait_for_leader(&mut sim, &[]);
+        let leader_id = wait_for_leader(&mut sim, &[]);
         for key in ["a", "b", "y", "z"] {
             write(&mut sim, key, "value");
         }
         let id = follower(&sim);
         sim.crash_at(id, CrashPoint::BetweenSplitSteps);
-        admin(&mut sim, led_by, split_at("m"));
-        until_dead(&mut sim, id);
+        admin(&mut sim, leader_id, split_at("m"));
+        step_until_down(&mut sim, id);
         assert_eq!(sim.counts().crashes_between_split_steps, 1);
-        let image = sim.disk(id).expect("it has one").image();
+        let image = sim.disk(id).expect("no disk").image();
         let count = |table| {
             let of_table = |row: &&Row| row.key.table() == table;
             image.rows.iter().filter(of_table).count()
@@ -438,40 +468,44 @@ fn split_is_atomic_across_crash() {
         found.insert(parts);
         // The host may have restarted it already.
         drop(sim.act(Action::Start { store: id }));
-        let has_both = |sim: &mut Sim| regions_of(sim, id) == 2;
+        let has_both = |sim: &mut Sim| region_count(sim, id) == 2;
         assert!(sim.run_until_condition(10_000, has_both), "seed {seed}");
         for key in ["a", "b", "y", "z"] {
             assert_eq!(read(&mut sim, key).as_deref(), Some("value"));
         }
         check_replay(&mut sim);
     }
-    assert_eq!(found, BTreeSet::from([1, 2]), "both come about");
+    assert_eq!(found, BTreeSet::from([1, 2]), "both outcomes should occur");
 }
 
 #[test]
 fn reload_ends_pauses_and_keeps_clocks_monotonic() {
     let (mut sim, _) = cluster_with_leader(6);
     let store = follower(&sim);
-    let rate = ClockRate { ahead: 2, of: 1 };
+    let rate = ClockRate { numer: 2, denom: 1 };
     act(&mut sim, Action::Drift { store, rate });
     sim.run_ms(2_000);
     let before = sim
         .node(store)
-        .expect("it runs")
+        .expect("node is down")
         .store()
-        .expect("a store")
+        .expect("no store")
         .view()
         .now;
     act(&mut sim, Action::Pause { store });
     sim.reload();
     sim.run_ms(200);
     let stores = sim.conductor_mut().frame().stores;
-    assert!(stores.iter().all(|store| store.life != Life::Paused));
+    assert!(
+        stores
+            .iter()
+            .all(|store| store.life != ProcessStatus::Paused)
+    );
     let after = sim
         .node(store)
-        .expect("it runs")
+        .expect("node is down")
         .store()
-        .expect("a store")
+        .expect("no store")
         .view()
         .now;
     assert!(after > before, "{before} {after}");

@@ -15,7 +15,7 @@ use types::{
     store::{Command, CommandResult, ReadMode},
 };
 
-use crate::support::{Sim, done, seconds, submit};
+use crate::support::{Sim, seconds, submit, wait_for_result};
 
 /// Faults that cause leader changes, quorum loss and message loss.
 const DISRUPTIVE_FAULTS: [FaultKind; 3] = [FaultKind::Crash, FaultKind::Partition, FaultKind::Loss];
@@ -89,19 +89,19 @@ fn unreliable(seed: u64) -> SimulationConfig {
 
 /// Runs a seed. Returns the number of regions at the end, and the number of operations.
 fn run(seed: u64, config: SimulationConfig) -> (usize, usize) {
-    let usual = config.cluster.settings;
+    let initial = config.cluster.settings;
     let mut sim = Sim::new(config);
     sim.conductor_mut().stop_recording();
-    sim.conductor_mut().watch();
+    sim.conductor_mut().enable_invariant_checks();
     sim.conductor_mut().record_ui_client();
-    let mut story = History::default();
+    let mut events = History::default();
     for second in 1..=BUSY_SECONDS + 1 {
         sim.run_until(seconds(second));
         check_no_violation(&sim, seed);
-        story.extend(sim.conductor_mut().take_history());
+        events.extend(sim.conductor_mut().take_history());
     }
-    sim.heal(&usual);
-    for store in 0..=usual.stores {
+    sim.heal(&initial);
+    for store in 0..=initial.stores {
         // This fails harmlessly for stores that are already running.
         drop(sim.act(Action::Start {
             store: StoreId::new(store),
@@ -110,15 +110,15 @@ fn run(seed: u64, config: SimulationConfig) -> (usize, usize) {
     sim.run_ms(3_000);
     let regions = read_all(&mut sim);
     check_no_violation(&sim, seed);
-    story.extend(sim.conductor_mut().take_history());
-    let converted = story.convert().expect("a whole history");
+    events.extend(sim.conductor_mut().take_history());
+    let converted = events.convert().expect("incomplete history");
     let count = converted.operations.len();
-    let history = linearizability::History::new(converted.operations).expect("a sound history");
+    let history = linearizability::History::new(converted.operations).expect("invalid history");
     let report = linearizability::check(&history, Budget::default());
-    let is_explained = matches!(report.verdict, Verdict::Linearizable { .. });
-    assert!(is_explained, "seed {seed}: {:?}", report.verdict);
-    let disks = (1..=usual.stores).map(StoreId::new);
-    let disks = disks.map(|id| (id, sim.disk(id).expect("a disk").image()));
+    let is_linearizable = matches!(report.verdict, Verdict::Linearizable { .. });
+    assert!(is_linearizable, "seed {seed}: {:?}", report.verdict);
+    let disks = (1..=initial.stores).map(StoreId::new);
+    let disks = disks.map(|id| (id, sim.disk(id).expect("no disk").image()));
     let report = audit::check(&disks.collect::<Vec<_>>());
     assert!(report.is_clean(), "seed {seed}: {:?}", report.findings);
     (regions, count)
@@ -129,12 +129,15 @@ fn read_all(sim: &mut Sim) -> usize {
     for key in 0..60 {
         let key = Bytes::from(format!("k{key:03}"));
         let id = submit(sim, Command::get(key), None);
-        assert!(matches!(done(sim, id), CommandResult::Get { .. }));
+        assert!(matches!(
+            wait_for_result(sim, id),
+            CommandResult::Get { .. }
+        ));
     }
     let scheduler = sim
         .node(StoreId::SCHEDULER)
         .and_then(|node| node.scheduler());
-    scheduler.expect("a scheduler").view().regions.len()
+    scheduler.expect("no scheduler").view().regions.len()
 }
 
 #[test]

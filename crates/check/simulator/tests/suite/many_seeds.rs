@@ -18,24 +18,24 @@ const THREADS: usize = 2;
 /// Reads an override from the environment.
 #[expect(
     clippy::disallowed_methods,
-    reason = "a person chooses which seeds to run; a seed determines everything else"
+    reason = "the environment only selects seeds, so runs stay deterministic"
 )]
-fn wanted(name: &str) -> Option<String> {
+fn env_override(name: &str) -> Option<String> {
     std::env::var(name).ok()
 }
 
-/// Builds trials for the `usual` seeds, cycling through the dialects. Environment variables
+/// Builds trials for the `default_seeds` seeds, cycling through the dialects. Environment variables
 /// override both.
-fn trials(usual: Range<u64>) -> Vec<Trial> {
-    let number = |name| wanted(name).map(|text| text.parse().expect("a number"));
-    let preset = wanted("GROUP_PRESET").map(|name| {
+fn trials(default_seeds: Range<u64>) -> Vec<Trial> {
+    let number = |name| env_override(name).map(|text| text.parse().expect("invalid number"));
+    let preset = env_override("GROUP_PRESET").map(|name| {
         let mut presets = Preset::ALL.into_iter();
         let found = presets.find(|preset| preset.name() == name);
-        found.expect("a preset's name")
+        found.expect("unknown preset")
     });
     let seeds = match number("GROUP_SEED") {
         Some(seed) => seed..seed + 1,
-        None => number("GROUP_SEEDS").map_or(usual, |count| 0..count),
+        None => number("GROUP_SEEDS").map_or(default_seeds, |count| 0..count),
     };
     let presets = Preset::ALL.into_iter().cycle();
     seeds
@@ -45,19 +45,19 @@ fn trials(usual: Range<u64>) -> Vec<Trial> {
 }
 
 /// Formats a failure with the command that reproduces it and, for a single seed, its trace.
-fn words(failure: &Failure) -> String {
+fn format_failure(failure: &Failure) -> String {
     let (seed, preset) = (failure.seed, failure.preset.name());
-    let mut words = format!(
+    let mut text = format!(
         "{failure}\n  GROUP_SEED={seed} GROUP_PRESET={preset} cargo test -p simulator many_seeds"
     );
     if let Reason::Violation(violation) = &failure.reason
-        && wanted("GROUP_SEED").is_some()
+        && env_override("GROUP_SEED").is_some()
     {
         for step in &violation.trace {
-            words += &format!("\n    {step}");
+            text += &format!("\n    {step}");
         }
     }
-    words
+    text
 }
 
 fn run_all(trials: &[Trial]) -> (Vec<Outcome>, Vec<String>) {
@@ -67,10 +67,10 @@ fn run_all(trials: &[Trial]) -> (Vec<Outcome>, Vec<String>) {
         let start = |nth| scope.spawn(move || share(nth).map(run).collect::<Vec<_>>());
         let handles: Vec<_> = (0..THREADS).map(start).collect();
         for handle in handles {
-            for result in handle.join().expect("a trial does not panic") {
+            for result in handle.join().expect("worker thread panicked") {
                 match result {
                     Ok(outcome) => outcomes.push(outcome),
-                    Err(failure) => failures.push(words(&failure)),
+                    Err(failure) => failures.push(format_failure(&failure)),
                 }
             }
         }
@@ -80,7 +80,7 @@ fn run_all(trials: &[Trial]) -> (Vec<Outcome>, Vec<String>) {
 
 /// How often each event happened, over all trials.
 fn counters(outcomes: &[Outcome]) -> [(&'static str, u64); 8] {
-    let sum = |of: fn(&Outcome) -> u64| outcomes.iter().map(of).sum();
+    let sum = |field: fn(&Outcome) -> u64| outcomes.iter().map(field).sum();
     [
         ("leader changes", sum(|o| o.counts.leader_changes)),
         ("truncations", sum(|o| o.counts.truncations)),
@@ -99,12 +99,9 @@ fn counters(outcomes: &[Outcome]) -> [(&'static str, u64); 8] {
     ]
 }
 
-#[expect(
-    clippy::print_stdout,
-    reason = "shown to those who ask with --nocapture"
-)]
-fn show(outcomes: &[Outcome], counters: &[(&str, u64)], commits: u64) {
-    let sum = |of: fn(&Outcome) -> u64| outcomes.iter().map(of).sum::<u64>();
+#[expect(clippy::print_stdout, reason = "prints a summary with --nocapture")]
+fn print_summary(outcomes: &[Outcome], counters: &[(&str, u64)], commits: u64) {
+    let sum = |field: fn(&Outcome) -> u64| outcomes.iter().map(field).sum::<u64>();
     println!("{} groups, median {commits} commits", outcomes.len());
     for (name, count) in counters {
         println!("{count:>10} {name}");
@@ -113,17 +110,17 @@ fn show(outcomes: &[Outcome], counters: &[(&str, u64)], commits: u64) {
     println!("{:>10} observations", sum(|o| o.counts.observations));
     let longest = outcomes.iter().map(|o| o.settled_us).max();
     let longest = longest.unwrap_or_default() / 1_000;
-    println!("{longest:>10} ms at most to come together");
+    println!("{longest:>10} ms maximum time to converge");
 }
 
-fn check_seeds(usual: Range<u64>) {
-    let trials = trials(usual);
+fn check_seeds(default_seeds: Range<u64>) {
+    let trials = trials(default_seeds);
     let (outcomes, failures) = run_all(&trials);
     let counters = counters(&outcomes);
     let mut commits: Vec<u64> = outcomes.iter().map(|o| o.counts.commits).collect();
     commits.sort_unstable();
     let commits = commits.get(commits.len() / 2).copied().unwrap_or_default();
-    show(&outcomes, &counters, commits);
+    print_summary(&outcomes, &counters, commits);
     let (failed, all) = (failures.len(), trials.len());
     assert!(
         failures.is_empty(),
@@ -133,7 +130,7 @@ fn check_seeds(usual: Range<u64>) {
     let messages = outcomes.iter().map(|outcome| outcome.messages).min();
     assert!(messages >= Some(1_000), "a group had {messages:?} messages");
     // Manually selected seeds need not meet the coverage thresholds.
-    if wanted("GROUP_SEED").is_none() && wanted("GROUP_SEEDS").is_none() {
+    if env_override("GROUP_SEED").is_none() && env_override("GROUP_SEEDS").is_none() {
         assert!(commits >= 50, "the median is {commits} commits");
         for (name, count) in counters {
             assert!(count >= all as u64 / 10, "{count} {name}");

@@ -1,13 +1,14 @@
 use types::{
-    action::{Acted, Action, Misuse},
+    action::{Action, ActionOutcome, Misuse},
     frame::OperationState,
     settings::SettingError,
     store::{Command, CommandResult, ReplyError},
 };
 
 use crate::support::{
-    agreement, check_replay, cluster_with_leader, commit, converge, crash, default_cluster, done,
-    get, isolate, put, state, store, submit, wait_for_leader, write,
+    check_agreement, check_replay, cluster_with_leader, commit_index, converge, crash,
+    default_cluster, get, isolate, put, state, store, submit, wait_for_leader, wait_for_result,
+    write,
 };
 
 #[test]
@@ -17,26 +18,26 @@ fn isolated_leader_times_out_and_commits_nothing() {
         write(&mut sim, "key", "before");
         sim.run_ms(300);
         isolate(&mut sim, &[old]);
-        let stood = commit(&sim, old);
+        let old_commit = commit_index(&sim, old);
         let lost = submit(&mut sim, put("key", "cut off"), Some(old));
-        let asked = submit(&mut sim, get("key"), Some(old));
+        let read = submit(&mut sim, get("key"), Some(old));
         let new = wait_for_leader(&mut sim, &[old]);
         write(&mut sim, "key", "after");
         sim.run_ms(3_500);
-        for id in [lost, asked] {
+        for id in [lost, read] {
             let state = state(&mut sim, id);
             assert!(
                 matches!(state, OperationState::Unknown { .. }),
                 "seed {seed}: {state:?}"
             );
         }
-        assert_eq!(commit(&sim, old), stood, "seed {seed}");
-        assert!(commit(&sim, new) > stood, "seed {seed}");
+        assert_eq!(commit_index(&sim, old), old_commit, "seed {seed}");
+        assert!(commit_index(&sim, new) > old_commit, "seed {seed}");
         converge(&mut sim);
         sim.run_ms(1_000);
-        assert_eq!(agreement(&sim), Ok(()), "seed {seed}");
+        assert_eq!(check_agreement(&sim), Ok(()), "seed {seed}");
         // The entries were overwritten, so the late responses report a stale command.
-        for id in [lost, asked] {
+        for id in [lost, read] {
             let state = state(&mut sim, id);
             let error = ReplyError::StaleCommand {
                 term: types::raft::Term::ZERO,
@@ -108,10 +109,10 @@ fn scan_is_ordered_and_skips_deleted_key() {
     }
     let delete = Command::delete(bytes::Bytes::from_static(b"b"));
     let id = submit(&mut sim, delete, None);
-    assert_eq!(done(&mut sim, id), CommandResult::Delete);
+    assert_eq!(wait_for_result(&mut sim, id), CommandResult::Delete);
     let scan = Command::scan(bytes::Bytes::new(), bytes::Bytes::new(), 10);
     let id = submit(&mut sim, scan, None);
-    match done(&mut sim, id) {
+    match wait_for_result(&mut sim, id) {
         CommandResult::Scan { pairs } => {
             let keys: Vec<&[u8]> = pairs.iter().map(|(key, _)| key.as_ref()).collect();
             assert_eq!(keys, [b"a".as_ref(), b"c".as_ref()]);
@@ -129,7 +130,7 @@ fn invalid_action_has_no_effect() {
         value,
     };
     let submit = |command| Action::Submit { command, via: None };
-    let refused = [
+    let cases = [
         (
             Action::Crash { store: store(9) },
             Misuse::NoSuchStore { store: store(9) },
@@ -150,7 +151,7 @@ fn invalid_action_has_no_effect() {
             submit(get(&"x".repeat(5_000))),
             Misuse::TooLong {
                 bytes: 5_000,
-                limit: types::action::KEY_BYTES_MAX,
+                limit: types::action::MAX_KEY_BYTES,
             },
         ),
         (
@@ -166,10 +167,10 @@ fn invalid_action_has_no_effect() {
             }),
         ),
     ];
-    for (action, misuse) in refused {
+    for (action, misuse) in cases {
         assert_eq!(sim.act(action), Err(misuse));
     }
     assert_eq!(sim.end(), before);
-    assert_eq!(sim.act(set("loss_permille", 10)), Ok(Acted::Done));
+    assert_eq!(sim.act(set("loss_permille", 10)), Ok(ActionOutcome::Done));
     assert_ne!(sim.end(), before);
 }

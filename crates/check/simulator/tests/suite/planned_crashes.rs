@@ -2,37 +2,37 @@
 
 use types::{
     action::{Action, CrashMoment},
-    frame::Life,
+    frame::ProcessStatus,
     id::StoreId,
     store::AdminCommand,
 };
 
 use crate::support::{
-    Sim, act, admin, all, check_replay, cluster_with_leader, commit, converge, frame, isolate,
-    peer, put, read, start, submit, write,
+    Sim, act, admin, check_replay, cluster_with_leader, commit_index, converge, frame, isolate,
+    peer, put, read, start, store_ids, submit, write,
 };
 
-fn plan(sim: &mut Sim, store: StoreId, moment: Option<CrashMoment>) {
+fn schedule_crash(sim: &mut Sim, store: StoreId, moment: Option<CrashMoment>) {
     act(sim, Action::CrashAt { store, moment });
 }
 
-fn shown(sim: &mut Sim, id: StoreId) -> (Life, Option<CrashMoment>) {
+fn crash_status(sim: &mut Sim, id: StoreId) -> (ProcessStatus, Option<CrashMoment>) {
     let mut stores = frame(sim).stores.into_iter();
-    let store = stores.find(|store| store.id == id).expect("a store");
+    let store = stores.find(|store| store.id == id).expect("no store");
     (store.life, store.crashes_at)
 }
 
 /// Restarts a crashed store in isolation, so that its state comes only from disk.
-fn start_alone(sim: &mut Sim, store: StoreId) {
-    assert_eq!(shown(sim, store), (Life::Crashed, None));
+fn start_isolated(sim: &mut Sim, store: StoreId) {
+    assert_eq!(crash_status(sim, store), (ProcessStatus::Crashed, None));
     isolate(sim, &[store]);
     start(sim, store);
     sim.run_ms(100);
 }
 
 fn followers(sim: &Sim, leader: StoreId) -> [StoreId; 2] {
-    let mut others = all(sim).into_iter().filter(|id| *id != leader);
-    [(); 2].map(|()| others.next().expect("a follower"))
+    let mut others = store_ids(sim).into_iter().filter(|id| *id != leader);
+    [(); 2].map(|()| others.next().expect("no follower"))
 }
 
 #[test]
@@ -43,14 +43,14 @@ fn crash_before_vote_loses_vote() {
         let [candidate, voter] = followers(&sim, leader);
         let store = if seed % 2 == 0 { voter } else { candidate };
         let term = peer(&sim, store).hard_state.term;
-        plan(&mut sim, store, Some(CrashMoment::BeforeVote));
+        schedule_crash(&mut sim, store, Some(CrashMoment::BeforeVote));
         write(&mut sim, "key", "value");
         converge(&mut sim);
-        let waits = (Life::Up, Some(CrashMoment::BeforeVote));
-        assert_eq!(shown(&mut sim, store), waits);
+        let scheduled = (ProcessStatus::Up, Some(CrashMoment::BeforeVote));
+        assert_eq!(crash_status(&mut sim, store), scheduled);
         admin(&mut sim, candidate, AdminCommand::Campaign);
         sim.run_ms(200);
-        start_alone(&mut sim, store);
+        start_isolated(&mut sim, store);
         assert_eq!(peer(&sim, store).hard_state.term, term, "seed {seed}");
         act(&mut sim, Action::Heal);
         converge(&mut sim);
@@ -65,13 +65,13 @@ fn crash_after_append_keeps_uncommitted_entry() {
         converge(&mut sim);
         let [follower, _] = followers(&sim, leader);
         let store = if seed % 2 == 0 { leader } else { follower };
-        let before = commit(&sim, leader);
-        plan(&mut sim, store, Some(CrashMoment::AfterAppend));
+        let before = commit_index(&sim, leader);
+        schedule_crash(&mut sim, store, Some(CrashMoment::AfterAppend));
         submit(&mut sim, put("key", "value"), Some(leader));
         sim.run_ms(300);
-        start_alone(&mut sim, store);
+        start_isolated(&mut sim, store);
         assert_eq!(peer(&sim, store).last.index, before.plus(1), "seed {seed}");
-        assert!(commit(&sim, store) <= before, "seed {seed}");
+        assert!(commit_index(&sim, store) <= before, "seed {seed}");
         act(&mut sim, Action::Heal);
         converge(&mut sim);
         assert_eq!(read(&mut sim, "key").as_deref(), Some("value"));
@@ -83,8 +83,8 @@ fn crash_after_append_keeps_uncommitted_entry() {
 fn canceled_crash_does_not_happen() {
     let (mut sim, leader) = cluster_with_leader(1);
     converge(&mut sim);
-    plan(&mut sim, leader, Some(CrashMoment::AfterAppend));
-    plan(&mut sim, leader, None);
+    schedule_crash(&mut sim, leader, Some(CrashMoment::AfterAppend));
+    schedule_crash(&mut sim, leader, None);
     write(&mut sim, "key", "value");
-    assert_eq!(shown(&mut sim, leader), (Life::Up, None));
+    assert_eq!(crash_status(&mut sim, leader), (ProcessStatus::Up, None));
 }

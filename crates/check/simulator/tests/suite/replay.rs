@@ -53,7 +53,7 @@ fn driven_client_operations_are_replayed() {
 #[test]
 fn observing_does_not_change_run() {
     for seed in 0..10 {
-        let whole = run(seed, HostConfig::new(seed));
+        let unobserved = run(seed, HostConfig::new(seed));
         let until = seconds(10);
         let mut sim = Sim::new(simulator::random_config(seed, until));
         for half in 1..=20 {
@@ -61,7 +61,7 @@ fn observing_does_not_change_run() {
             sim.recording();
             sim.conductor_mut().frame();
         }
-        assert_eq!(sim.end(), whole.end(), "seed {seed}");
+        assert_eq!(sim.end(), unobserved.end(), "seed {seed}");
         check_replay(&mut sim);
     }
 }
@@ -92,7 +92,7 @@ fn every_segment_replays_after_reload() {
         sim.reload();
         assert!(sim.conductor().now() >= before);
         let second = wait_for_leader(&mut sim, &[]);
-        assert_ne!(leader, second, "the dead store stays dead");
+        assert_ne!(leader, second, "crashed store should stay down");
         assert_eq!(
             crate::support::read(&mut sim, "key").as_deref(),
             Some("value")
@@ -120,7 +120,7 @@ fn reload_keeps_partition_and_abandons_operations() {
         types::frame::OperationState::Unknown { .. }
     ));
     let next = crate::support::submit(&mut sim, crate::support::get("key"), None);
-    assert!(next > id, "operations keep counting");
+    assert!(next > id, "operation IDs should keep increasing");
 }
 
 #[test]
@@ -140,8 +140,8 @@ fn truncated_recording_replays_complete_chunks() {
     for (length, end) in &ends {
         for missing in [0, 1, 7, 30] {
             let cut = bytes.len().min(length + missing);
-            let recording = Recording::decode(&bytes[..cut]).expect("a tail may be missing");
-            let replayed = replay(&recording).expect("what is there is whole");
+            let recording = Recording::decode(&bytes[..cut]).expect("decoding failed");
+            let replayed = replay(&recording).expect("replay diverged");
             let known = ends
                 .iter()
                 .any(|(_, end)| replayed.segments == [end.clone()]);
@@ -153,22 +153,22 @@ fn truncated_recording_replays_complete_chunks() {
 
 #[test]
 fn replay_rejects_other_engine_version() {
-    let mut recording = recorded(1);
+    let mut recording = sample_recording(1);
     recording.segments[0].engine_version = ENGINE_VERSION + 1;
     assert!(matches!(
         replay(&recording),
-        Err(Divergence::OtherEngine { .. })
+        Err(Divergence::EngineMismatch { .. })
     ));
 }
 
 #[test]
 fn replay_reports_first_divergence() {
-    let mut recording = recorded(2);
-    let answer = &mut recording.segments[0].answers[40];
+    let mut recording = sample_recording(2);
+    let answer = &mut recording.segments[0].outputs[40];
     answer.hash ^= 1;
     let (seq, store) = (answer.seq, answer.store);
     match replay(&recording) {
-        Err(Divergence::Answer {
+        Err(Divergence::Output {
             event,
             store: found,
             ..
@@ -179,9 +179,9 @@ fn replay_reports_first_divergence() {
 
 #[test]
 fn recording_with_missing_input_fails_to_replay() {
-    let inputs = recorded(3).segments[0].inputs.len();
+    let inputs = sample_recording(3).segments[0].inputs.len();
     for left_out in 0..inputs {
-        let mut recording = recorded(3);
+        let mut recording = sample_recording(3);
         let recorded = recording.segments[0].inputs.remove(left_out);
         assert!(replay(&recording).is_err(), "without {recorded:?}");
     }
@@ -197,10 +197,10 @@ fn corrupted_recording_is_rejected() {
     let mut sim = run(4, HostConfig::unreliable(4));
     let bytes = sim.recording().to_vec();
     for at in (0..bytes.len()).step_by(61) {
-        let mut spoilt = bytes.clone();
-        spoilt[at] ^= 0x55;
+        let mut corrupted = bytes.clone();
+        corrupted[at] ^= 0x55;
         // A corrupted length can look like a truncated recording. Any other change is detected.
-        if let Ok(recording) = Recording::decode(&spoilt) {
+        if let Ok(recording) = Recording::decode(&corrupted) {
             assert!(
                 recording.segments.is_empty() || replay(&recording).is_err(),
                 "byte {at}"
@@ -212,20 +212,20 @@ fn corrupted_recording_is_rejected() {
 #[test]
 fn invalid_external_input_diverges_without_panic() {
     use cluster::{ClientInput, ExternalInput};
-    let nobody = StoreId::new(77);
+    let unknown = StoreId::new(77);
     let inputs = [
-        ExternalInput::Act(Action::Crash { store: nobody }),
-        ExternalInput::AnswerCame(nobody),
-        ExternalInput::StoreLate(nobody),
-        ExternalInput::LateAnswer(StoreId::new(1)),
-        ExternalInput::DiskDone(nobody, types::id::Cycle::new(5)),
+        ExternalInput::Act(Action::Crash { store: unknown }),
+        ExternalInput::OutputReceived(unknown),
+        ExternalInput::StoreLate(unknown),
+        ExternalInput::LateOutput(StoreId::new(1)),
+        ExternalInput::DiskDone(unknown, types::id::Cycle::new(5)),
         ExternalInput::Client(ClientInput::Drive {
             client: ClientId::new(7),
             command: Command::get(""),
-            via: Some(nobody),
+            via: Some(unknown),
         }),
         ExternalInput::Loaded {
-            store: nobody,
+            store: unknown,
             cycle: types::id::Cycle::new(5),
             image: None,
         },
@@ -236,21 +236,21 @@ fn invalid_external_input_diverges_without_panic() {
         },
     ];
     for input in inputs {
-        let mut recording = recorded(5);
+        let mut recording = sample_recording(5);
         let inputs = &mut recording.segments[0].inputs;
-        let mut last = inputs.last().expect("loads are recorded").clone();
+        let mut last = inputs.last().expect("no inputs recorded").clone();
         last.input = input;
         inputs.push(last.clone());
         assert!(replay(&recording).is_err(), "{last:?}");
     }
 }
 
-fn recorded(seed: u64) -> Recording {
+fn sample_recording(seed: u64) -> Recording {
     let (mut sim, leader) = cluster_with_leader(seed);
     write(&mut sim, "key", "value");
     crash(&mut sim, leader);
     sim.run_ms(500);
     start(&mut sim, leader);
     sim.run_ms(1_000);
-    Recording::decode(sim.recording()).expect("our own recording")
+    Recording::decode(sim.recording()).expect("invalid recording")
 }

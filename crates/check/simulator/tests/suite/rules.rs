@@ -15,10 +15,10 @@ use types::{
     time::VirtualTime,
 };
 
-use crate::support::{Sim, act, all, crash, frame, peer, seconds, set, start, store};
+use crate::support::{Sim, act, crash, frame, peer, seconds, set, start, store, store_ids};
 
 /// A candidate wins with a single vote.
-static LONELY: Rules = Rules {
+static ONE_VOTE_WINS: Rules = Rules {
     raft: &raft::Rules {
         vote_result: |_, yes, _| {
             if yes > 0 {
@@ -32,49 +32,58 @@ static LONELY: Rules = Rules {
     ..CORRECT
 };
 
-const REGISTRY: RuleRegistry = RuleRegistry::new(|name| (name == "lonely").then_some(&LONELY));
+const REGISTRY: RuleRegistry =
+    RuleRegistry::new(|name| (name == "one_vote").then_some(&ONE_VOTE_WINS));
 
-fn rule(sim: &mut Sim, store: StoreId, name: Option<&str>) {
+fn set_rule(sim: &mut Sim, store: StoreId, name: Option<&str>) {
     let name = name.map(str::to_owned);
     act(sim, Action::Rule { store, name });
 }
 
-fn watched(config: SimulationConfig) -> Sim {
+fn checked_cluster(config: SimulationConfig) -> Sim {
     let mut sim = Simulation::with_setup(config, REGISTRY);
-    sim.conductor_mut().watch();
+    sim.conductor_mut().enable_invariant_checks();
     sim
 }
 
 /// The injected bug that each store last reported.
-fn in_force(sim: &mut Sim) -> Vec<Option<String>> {
+fn active_rules(sim: &mut Sim) -> Vec<Option<String>> {
     let stores = frame(sim).stores.into_iter();
     stores.map(|store| store.rules_in_force).collect()
 }
 
 #[test]
 fn two_leaders_in_one_term_are_reported() {
-    let mut sim = watched(SimulationConfig::without_faults(4));
-    for id in all(&sim) {
-        rule(&mut sim, id, Some("lonely"));
+    let mut sim = checked_cluster(SimulationConfig::without_faults(4));
+    for id in store_ids(&sim) {
+        set_rule(&mut sim, id, Some("one_vote"));
     }
     // A message takes longer than the difference between two election timeouts.
     set(&mut sim, "latency_ms_max", 900);
     set(&mut sim, "latency_ms_min", 800);
     let found = sim.run_until_condition(60_000, |sim| sim.conductor().violation().is_some());
-    assert!(found, "nothing was found");
-    let violation = sim.conductor().violation().cloned().expect("it was found");
+    assert!(found, "no violation was reported");
+    let violation = sim
+        .conductor()
+        .violation()
+        .cloned()
+        .expect("condition was met");
     assert_eq!(violation.invariant.number(), 1, "{violation}");
     assert_eq!(peer(&sim, violation.store).role, Role::Leader);
     assert!(violation.moment.event <= sim.conductor().event());
-    let judged = sim.conductor().watched();
+    let counts = sim.conductor().invariant_counts();
     sim.run_ms(1_000);
     assert_eq!(sim.conductor().violation(), Some(&violation));
-    assert_eq!(sim.conductor().watched(), judged, "nothing more is judged");
+    assert_eq!(
+        sim.conductor().invariant_counts(),
+        counts,
+        "checking should stop"
+    );
 }
 
 #[test]
 fn same_seed_passes_with_correct_rules() {
-    let mut sim = watched(SimulationConfig::without_faults(4));
+    let mut sim = checked_cluster(SimulationConfig::without_faults(4));
     set(&mut sim, "latency_ms_max", 900);
     set(&mut sim, "latency_ms_min", 800);
     sim.run_ms(60_000);
@@ -87,67 +96,71 @@ fn run_replays_with_rule_changes() {
         let until = seconds(8);
         let mut config = simulator::random_config(seed, until);
         config.host = HostConfig::unreliable(seed);
-        let mut sim = watched(config);
+        let mut sim = checked_cluster(config);
         sim.run_until(VirtualTime::new(1_500_000));
-        rule(&mut sim, store(1), Some("lonely"));
-        rule(&mut sim, store(2), Some("lonely"));
+        set_rule(&mut sim, store(1), Some("one_vote"));
+        set_rule(&mut sim, store(2), Some("one_vote"));
         sim.run_until(VirtualTime::new(3_000_000));
         sim.reload();
         sim.run_until(VirtualTime::new(4_500_000));
         assert!(frame(&mut sim).stores[0].rules.is_some());
-        rule(&mut sim, store(1), None);
+        set_rule(&mut sim, store(1), None);
         sim.run_until(until);
         let end = sim.end();
-        let recording = Recording::decode(sim.recording()).expect("a recording of our own");
+        let recording = Recording::decode(sim.recording()).expect("invalid recording");
         assert_eq!(recording.segments[0].engine_version, ENGINE_VERSION);
         let replayed = replay_nodes::<Server>(&recording, &RuleRegistries::from(REGISTRY))
-            .expect("it comes out again");
+            .expect("replay diverged");
         assert_eq!(replayed.segments.last(), Some(&end), "seed {seed}");
         assert!(
             replay(&recording).is_err(),
-            "without the registry it is another run"
+            "replay should fail without the registry"
         );
     }
 }
 
 #[test]
 fn rules_survive_crashes_and_reloads() {
-    let mut sim = watched(SimulationConfig::without_faults(9));
+    let mut sim = checked_cluster(SimulationConfig::without_faults(9));
     sim.run_ms(100);
-    assert_eq!(in_force(&mut sim), [None, None, None, None, None]);
-    rule(&mut sim, store(2), Some("lonely"));
-    assert_eq!(frame(&mut sim).stores[1].rules.as_deref(), Some("lonely"));
-    assert_eq!(in_force(&mut sim)[1], None, "it has not heard of it yet");
+    assert_eq!(active_rules(&mut sim), [None, None, None, None, None]);
+    set_rule(&mut sim, store(2), Some("one_vote"));
+    assert_eq!(frame(&mut sim).stores[1].rules.as_deref(), Some("one_vote"));
+    assert_eq!(
+        active_rules(&mut sim)[1],
+        None,
+        "rule was applied too early"
+    );
     sim.run_ms(1);
-    assert_eq!(in_force(&mut sim)[1].as_deref(), Some("lonely"));
+    assert_eq!(active_rules(&mut sim)[1].as_deref(), Some("one_vote"));
     crash(&mut sim, store(2));
     crash(&mut sim, store(3));
-    rule(&mut sim, store(3), Some("lonely"));
-    for dead in [2, 3] {
-        start(&mut sim, store(dead));
+    set_rule(&mut sim, store(3), Some("one_vote"));
+    for crashed in [2, 3] {
+        start(&mut sim, store(crashed));
     }
     sim.run_ms(200);
-    let lonely = Some("lonely".to_owned());
+    let buggy = Some("one_vote".to_owned());
     assert_eq!(
-        in_force(&mut sim)[..4],
-        [None, lonely.clone(), lonely.clone(), None]
+        active_rules(&mut sim)[..4],
+        [None, buggy.clone(), buggy.clone(), None]
     );
     sim.reload();
     sim.run_ms(200);
     assert_eq!(
-        in_force(&mut sim)[..4],
-        [None, lonely.clone(), lonely, None]
+        active_rules(&mut sim)[..4],
+        [None, buggy.clone(), buggy, None]
     );
     for healed in [2, 3] {
-        rule(&mut sim, store(healed), None);
+        set_rule(&mut sim, store(healed), None);
     }
     sim.run_ms(1);
-    assert_eq!(in_force(&mut sim), [None, None, None, None, None]);
+    assert_eq!(active_rules(&mut sim), [None, None, None, None, None]);
 }
 
 #[test]
 fn unknown_rules_are_rejected() {
-    let mut sim = watched(SimulationConfig::without_faults(1));
+    let mut sim = checked_cluster(SimulationConfig::without_faults(1));
     sim.run_ms(100);
     let before = (sim.end(), sim.recording().len());
     let name = "no such rule".to_owned();
@@ -156,10 +169,10 @@ fn unknown_rules_are_rejected() {
         name: Some(name.clone()),
     });
     assert_eq!(refused, Err(Misuse::NoSuchRules { name }));
-    let nobody = sim.act(Action::Rule {
+    let unknown_store = sim.act(Action::Rule {
         store: store(99),
         name: None,
     });
-    assert_eq!(nobody, Err(Misuse::NoSuchStore { store: store(99) }));
+    assert_eq!(unknown_store, Err(Misuse::NoSuchStore { store: store(99) }));
     assert_eq!((sim.end(), sim.recording().len()), before);
 }

@@ -6,9 +6,9 @@ use cluster::{
     sim::{HostConfig, SimulationConfig},
 };
 use types::{
-    action::{Acted, Action, OperationId},
+    action::{Action, ActionOutcome, OperationId},
     event::EventId,
-    frame::{FactFrame, Frame, Happening, MessageFrame, OperationState, WhyTopic},
+    frame::{FactFrame, Frame, MessageFrame, OperationState, TimelineItem, WhyTopic},
     id::{RegionId, StoreId},
     raft::{CommitEvidence, LogIndex, MessageKind, RaftFact, Role, Term, VoteVerdict},
     store::Command,
@@ -20,7 +20,7 @@ use types::{
 use crate::support::{Sim, crash, seconds, store};
 
 pub(crate) fn playback(sim: &mut Sim) -> Playback<Server> {
-    let recording = Recording::decode(sim.recording()).expect("a recording of our own");
+    let recording = Recording::decode(sim.recording()).expect("invalid recording");
     Playback::new(recording, RuleRegistries::default())
 }
 
@@ -30,9 +30,9 @@ fn hashes_at(
     event: EventId,
     now: Option<VirtualTime>,
 ) -> SegmentEnd {
-    let there = playback.go(Goal::Event { event, now });
-    there.expect("the recording has it");
-    playback.hashes().expect("a moment is shown")
+    let result = playback.seek(Goal::Event { event, now });
+    result.expect("seek failed");
+    playback.hashes().expect("no position")
 }
 
 #[test]
@@ -70,16 +70,19 @@ fn seek_within_round_lands_on_round_end() {
     sim.run_until(until);
     let mut playback = playback(&mut sim);
     let last = sim.conductor().event();
-    let mut stands = Vec::new();
+    let mut positions = Vec::new();
     for seq in 0..=last.seq {
         let event = EventId { seq, ..last };
         let at = hashes_at(&mut playback, event, None).event.seq;
-        assert!(at >= seq, "{event} was passed by");
-        stands.push(at);
+        assert!(at >= seq, "{event} was skipped");
+        positions.push(at);
     }
-    let shared = stands.windows(2).filter(|two| two[0] == two[1]).count();
+    let shared = positions
+        .windows(2)
+        .filter(|pair| pair[0] == pair[1])
+        .count();
     assert!(shared > 10, "only {shared} events share a round");
-    assert!(stands.is_sorted());
+    assert!(positions.is_sorted());
 }
 
 #[test]
@@ -89,8 +92,8 @@ fn seek_to_unknown_event_fails() {
     let mut playback = playback(&mut sim);
     let last = sim.conductor().event();
     for event in [last.next(), EventId { segment: 2, seq: 1 }] {
-        let sought = playback.go(Goal::Event { event, now: None });
-        assert_eq!(sought, Err(SeekError::NoSuchEvent { event }));
+        let result = playback.seek(Goal::Event { event, now: None });
+        assert_eq!(result, Err(SeekError::NoSuchEvent { event }));
     }
 }
 
@@ -106,11 +109,11 @@ fn stepping_back_mirrors_stepping_forward() {
         sim.run_until(until);
         let mut playback = playback(&mut sim);
         let from = VirtualTime::new(2_900_000);
-        playback.go(Goal::Time(from)).expect("it has it");
+        playback.seek(Goal::Time(from)).expect("seek failed");
         let mut forward = Vec::new();
         for _ in 0..120 {
-            forward.push(playback.hashes().expect("a moment is shown"));
-            playback.go(Goal::Forward).expect("it goes on");
+            forward.push(playback.hashes().expect("no position"));
+            playback.seek(Goal::Forward).expect("step failed");
         }
         let segments: Vec<u32> = forward.iter().map(|end| end.event.segment).collect();
         assert!(
@@ -119,8 +122,8 @@ fn stepping_back_mirrors_stepping_forward() {
         );
         // An action between two rounds belongs to the moment after the second one.
         for end in forward.iter().skip(1).rev() {
-            playback.go(Goal::Back).expect("it goes back");
-            let found = playback.hashes().expect("a moment is shown");
+            playback.seek(Goal::Back).expect("step failed");
+            let found = playback.hashes().expect("no position");
             assert_eq!(found.event, end.event, "seed {seed}");
             assert_eq!(found.run, end.run, "seed {seed}");
         }
@@ -138,16 +141,16 @@ fn seek_by_time_includes_events_up_to_that_time() {
     let mut playback = playback(&mut sim);
     let mut at = |ms: u64| {
         playback
-            .go(Goal::Time(VirtualTime::new(ms * 1_000)))
-            .expect("it has it");
-        playback.hashes().expect("a moment is shown")
+            .seek(Goal::Time(VirtualTime::new(ms * 1_000)))
+            .expect("seek failed");
+        playback.hashes().expect("no position")
     };
     assert_eq!(at(5_000), late);
     assert_eq!(at(1_999).stores.len(), 5);
     // The store crashed at exactly this time.
     assert_eq!(at(2_000).stores.len(), 4);
     assert_eq!(at(2_000).event, early.event);
-    assert_eq!(at(60_000), late, "there is nothing later");
+    assert_eq!(at(60_000), late, "seek should stop at the end");
 }
 
 /// The store that leads region 1.
@@ -157,7 +160,7 @@ fn leader(sim: &Sim) -> StoreId {
         let node = sim.node(*id).and_then(|node| node.store());
         node.is_some_and(|node| node.leads(RegionId::new(1)))
     };
-    stores.find(leads).expect("somebody leads")
+    stores.find(leads).expect("no leader")
 }
 
 #[test]
@@ -171,38 +174,38 @@ fn why_traces_leader_to_previous_leader_crash() {
         let second = leader(&sim);
         let mut playback = playback(&mut sim);
         playback
-            .go(Goal::Time(VirtualTime::new(4_000_000)))
-            .expect("it has it");
+            .seek(Goal::Time(VirtualTime::new(4_000_000)))
+            .expect("seek failed");
         let why = playback
-            .why(WhyTopic::Role(second), RegionId::new(1))
-            .expect("it has it");
-        let Some(Happening::Act { action, .. }) = why.first() else {
+            .explain(WhyTopic::Role(second), RegionId::new(1))
+            .expect("seek failed");
+        let Some(TimelineItem::Act { action, .. }) = why.first() else {
             panic!("seed {seed}: {why:?}");
         };
         assert_eq!(*action, Action::Crash { store: first });
-        let told = why.iter().filter_map(|link| match link {
-            Happening::Fact(fact) => Some((fact.store, &fact.fact.body)),
-            Happening::Act { .. } => None,
+        let facts = why.iter().filter_map(|link| match link {
+            TimelineItem::Fact(fact) => Some((fact.store, &fact.fact.body)),
+            TimelineItem::Act { .. } => None,
         });
         let mut votes = 0;
         let mut roles = Vec::new();
-        for (of, body) in told {
-            assert_eq!(of, second);
+        for (source, body) in facts {
+            assert_eq!(source, second);
             match body {
                 FactBody::Raft(RaftFact::RoleChanged { role, .. }) => roles.push(*role),
                 FactBody::Raft(RaftFact::VoteCounted { granted: true, .. }) => votes += 1,
-                other => panic!("{other:?} is no reason"),
+                other => panic!("{other:?} is not a valid cause"),
             }
         }
         assert_eq!(roles, [Role::Candidate, Role::Leader], "seed {seed}");
         assert_eq!(
             votes, 2,
-            "seed {seed}: with its own that is a majority of five"
+            "seed {seed}: expected two votes from other stores"
         );
         // The crash is the only cause for a crashed store's state.
         let why = playback
-            .why(WhyTopic::Role(first), RegionId::new(1))
-            .expect("it has it");
+            .explain(WhyTopic::Role(first), RegionId::new(1))
+            .expect("seek failed");
         assert_eq!(why.len(), 1, "{why:?}");
     }
 }
@@ -217,7 +220,7 @@ fn extended_recording_matches_fresh_playback() {
         sim.run_ms(3_000);
         let mut followed = playback(&mut sim);
         let end = Goal::Time(VirtualTime::new(u64::MAX >> 12));
-        followed.go(end).expect("it has an end");
+        followed.seek(end).expect("seek failed");
         for next in 1..4 {
             let known = sim.recording().len();
             if next == 3 {
@@ -226,17 +229,17 @@ fn extended_recording_matches_fresh_playback() {
             sim.run_ms(1_500);
             let recording = sim.recording();
             let continued = followed.continued(next, &recording[known..]);
-            followed = continued.expect("a recording of our own");
-            let recording = Recording::decode(recording).expect("a recording of our own");
-            followed.go(end).expect("it has an end");
+            followed = continued.expect("invalid recording");
+            let recording = Recording::decode(recording).expect("invalid recording");
+            followed.seek(end).expect("seek failed");
             followed.discard_compared_hashes();
-            let mut anew = Playback::<Server>::new(recording, RuleRegistries::default());
-            anew.go(end).expect("it has an end");
-            assert_eq!(followed.hashes(), anew.hashes(), "seed {seed}");
+            let mut fresh = Playback::<Server>::new(recording, RuleRegistries::default());
+            fresh.seek(end).expect("seek failed");
+            assert_eq!(followed.hashes(), fresh.hashes(), "seed {seed}");
             let early = Goal::Time(VirtualTime::new(2_000_000));
-            followed.go(early).expect("it has it");
-            anew.go(early).expect("it has it");
-            assert_eq!(followed.hashes(), anew.hashes(), "seed {seed}");
+            followed.seek(early).expect("seek failed");
+            fresh.seek(early).expect("seek failed");
+            assert_eq!(followed.hashes(), fresh.hashes(), "seed {seed}");
         }
     }
 }
@@ -245,20 +248,25 @@ fn extended_recording_matches_fresh_playback() {
 fn later_hashes_are_checked_after_discarding_old() {
     let mut sim = Sim::new(simulator::random_config(2, seconds(4)));
     sim.run_ms(4_000);
-    let mut recording = Recording::decode(sim.recording()).expect("a recording of our own");
-    let last = recording.segments[0].answers.last_mut().expect("answers");
+    let mut recording = Recording::decode(sim.recording()).expect("invalid recording");
+    let last = recording.segments[0]
+        .outputs
+        .last_mut()
+        .expect("no outputs");
     last.hash ^= 1;
     let seq = last.seq;
     let mut playback = Playback::<Server>::new(recording, RuleRegistries::default());
     for second in [2, 1, 3] {
-        playback.go(Goal::Time(seconds(second))).expect("it has it");
+        playback
+            .seek(Goal::Time(seconds(second)))
+            .expect("seek failed");
         playback.discard_compared_hashes();
-        let excerpt = playback.excerpt().expect("a moment is shown");
-        assert_eq!(excerpt.segments[0].answers, []);
-        replay(&excerpt).expect("it is the same run");
+        let excerpt = playback.excerpt().expect("no position");
+        assert_eq!(excerpt.segments[0].outputs, []);
+        replay(&excerpt).expect("replay diverged");
     }
-    match playback.go(Goal::End) {
-        Err(SeekError::Diverged(Divergence::Answer { event, .. })) => assert_eq!(event.seq, seq),
+    match playback.seek(Goal::End) {
+        Err(SeekError::Diverged(Divergence::Output { event, .. })) => assert_eq!(event.seq, seq),
         other => panic!("{other:?}"),
     }
 }
@@ -266,17 +274,17 @@ fn later_hashes_are_checked_after_discarding_old() {
 fn put(sim: &mut Sim) -> OperationId {
     let command = Command::put("colour", "red");
     match sim.act(Action::Submit { command, via: None }) {
-        Ok(Acted::Submitted(id)) => id,
+        Ok(ActionOutcome::Submitted(id)) => id,
         other => panic!("{other:?}"),
     }
 }
 
 /// Returns the kind of each step in a causal chain, and the index of the proposed entry.
-fn told(why: &[Happening]) -> (Vec<(Option<StoreId>, &'static str)>, Option<LogIndex>) {
+fn step_kinds(why: &[TimelineItem]) -> (Vec<(Option<StoreId>, &'static str)>, Option<LogIndex>) {
     let mut index = None;
     let kinds = why.iter().map(|link| match link {
-        Happening::Act { .. } => (None, "asked"),
-        Happening::Fact(fact) => {
+        TimelineItem::Act { .. } => (None, "requested"),
+        TimelineItem::Fact(fact) => {
             let kind = match &fact.fact.body {
                 FactBody::Proposed { at, .. } => {
                     index = Some(at.index);
@@ -285,9 +293,9 @@ fn told(why: &[Happening]) -> (Vec<(Option<StoreId>, &'static str)>, Option<LogI
                 FactBody::Raft(RaftFact::Appended { .. }) => "appended",
                 FactBody::Raft(RaftFact::Committed { evidence, .. }) => match evidence {
                     CommitEvidence::Quorum { .. } => "counted",
-                    _ => "heard",
+                    _ => "learned",
                 },
-                other => panic!("{other:?} is no reason"),
+                other => panic!("{other:?} is not a valid cause"),
             };
             (Some(fact.store), kind)
         }
@@ -307,23 +315,31 @@ fn why_traces_write_from_request_to_commit() {
         sim.run_ms(1_000);
         let mut playback = playback(&mut sim);
         let end = Goal::Time(VirtualTime::new(3_000_000));
-        playback.go(end).expect("it has it");
-        let ask = |topic| playback.why(topic, RegionId::new(1)).expect("it has it");
-        let why = ask(WhyTopic::Operation(id));
-        let (kinds, index) = told(&why);
+        playback.seek(end).expect("seek failed");
+        let explain = |topic| {
+            playback
+                .explain(topic, RegionId::new(1))
+                .expect("seek failed")
+        };
+        let why = explain(WhyTopic::Operation(id));
+        let (kinds, index) = step_kinds(&why);
         let by_leader = |kind| (Some(leader), kind);
-        let wanted = [(None, "asked"), by_leader("proposed"), by_leader("counted")];
+        let wanted = [
+            (None, "requested"),
+            by_leader("proposed"),
+            by_leader("counted"),
+        ];
         assert_eq!(kinds, wanted, "seed {seed}");
-        let index = index.expect("a leader took it");
-        let why = ask(WhyTopic::Entry(follower, index));
+        let index = index.expect("entry was not proposed");
+        let why = explain(WhyTopic::Entry(follower, index));
         let by_follower = |kind| (Some(follower), kind);
         let wanted = [
             by_leader("proposed"),
             by_follower("appended"),
             by_leader("counted"),
-            by_follower("heard"),
+            by_follower("learned"),
         ];
-        assert_eq!(told(&why).0, wanted, "seed {seed}");
+        assert_eq!(step_kinds(&why).0, wanted, "seed {seed}");
     }
 }
 
@@ -332,7 +348,7 @@ fn why_omits_commit_without_quorum() {
     let mut sim = Sim::new(SimulationConfig::without_faults(3));
     sim.run_ms(2_000);
     let leader = leader(&sim);
-    let others = (1..=5).map(store).filter(|one| *one != leader);
+    let others = (1..=5).map(store).filter(|it| *it != leader);
     for follower in others.take(3).collect::<Vec<_>>() {
         crash(&mut sim, follower);
     }
@@ -340,16 +356,19 @@ fn why_omits_commit_without_quorum() {
     sim.run_ms(200);
     let mut playback = playback(&mut sim);
     let end = Goal::Time(VirtualTime::new(2_200_000));
-    playback.go(end).expect("it has it");
-    let why = playback.why(WhyTopic::Operation(id), RegionId::new(1));
-    let why = why.expect("it has it");
-    assert_eq!(told(&why).0, [(None, "asked"), (Some(leader), "proposed")]);
+    playback.seek(end).expect("seek failed");
+    let why = playback.explain(WhyTopic::Operation(id), RegionId::new(1));
+    let why = why.expect("seek failed");
+    assert_eq!(
+        step_kinds(&why).0,
+        [(None, "requested"), (Some(leader), "proposed")]
+    );
 }
 
 /// Queries causes for many topics in runs with faults.
 #[test]
 fn why_cites_past_events_and_answers_most_topics() {
-    let (mut asked, mut answered) = (0, 0);
+    let (mut queried, mut answered) = (0, 0);
     for seed in 0..8 {
         let mut config = simulator::random_config(seed, seconds(5));
         config.host = HostConfig::unreliable(seed);
@@ -357,15 +376,15 @@ fn why_cites_past_events_and_answers_most_topics() {
         sim.run_ms(5_000);
         let mut playback = playback(&mut sim);
         let end = Goal::Time(VirtualTime::new(5_000_000));
-        playback.go(end).expect("it has it");
-        let frame = playback.frame(None).expect("a moment is shown");
+        playback.seek(end).expect("seek failed");
+        let frame = playback.frame(None).expect("no position");
         let stores = frame.stores.iter().filter(|store| store.peer.is_some());
         let stores = stores.flat_map(|store| [WhyTopic::Role(store.id), WhyTopic::Vote(store.id)]);
         let reports = sim.conductor_mut().frame().facts;
         let reports = reports
             .iter()
             .rev()
-            .filter(|fact| fact.fact.region == frame.region.id && fact.fact.body.has_reasons());
+            .filter(|fact| fact.fact.region == frame.region.id && fact.fact.body.is_explainable());
         let reports = reports
             .map(|fact| WhyTopic::Report(fact.store, fact.fact.cause))
             .take(5);
@@ -374,12 +393,14 @@ fn why_cites_past_events_and_answers_most_topics() {
             newest.map(|entry| WhyTopic::Entry(store.id, entry.index))
         });
         let operations = frame.operations.iter();
-        let operations = operations.map(|one| WhyTopic::Operation(one.id));
+        let operations = operations.map(|it| WhyTopic::Operation(it.id));
         for topic in stores.chain(reports).chain(entries).chain(operations) {
-            let why = playback.why(topic, frame.region.id).expect("it has it");
+            let why = playback
+                .explain(topic, frame.region.id)
+                .expect("seek failed");
             // A report from after the current position has no explanation.
             if let (WhyTopic::Report(store, event), Some(last)) = (topic, why.last()) {
-                let Happening::Fact(last) = last else {
+                let TimelineItem::Fact(last) = last else {
                     panic!("seed {seed}: {topic:?} has {why:?}");
                 };
                 let causes = [Some(last.fact.cause), last.fact.waited_for];
@@ -388,12 +409,12 @@ fn why_cites_past_events_and_answers_most_topics() {
                     "seed {seed}"
                 );
             }
-            asked += 1;
+            queried += 1;
             answered += usize::from(!why.is_empty());
             for link in &why {
                 let (at, event) = match link {
-                    Happening::Fact(fact) => (fact.at, fact.fact.cause),
-                    Happening::Act { at, event, .. } => (*at, *event),
+                    TimelineItem::Fact(fact) => (fact.at, fact.fact.cause),
+                    TimelineItem::Act { at, event, .. } => (*at, *event),
                 };
                 assert!(
                     at <= frame.now && event <= frame.event,
@@ -403,8 +424,8 @@ fn why_cites_past_events_and_answers_most_topics() {
         }
     }
     assert!(
-        asked >= 200 && answered * 10 >= asked * 9,
-        "{answered} of {asked}"
+        queried >= 200 && answered * 10 >= queried * 9,
+        "{answered} of {queried}"
     );
 }
 
@@ -418,37 +439,37 @@ fn share_link_is_short_and_restores_position() {
         sim.run_ms(10_000);
         let mut playback = playback(&mut sim);
         playback
-            .go(Goal::Time(VirtualTime::new(7_000_000)))
-            .expect("it has it");
+            .seek(Goal::Time(VirtualTime::new(7_000_000)))
+            .expect("seek failed");
         let wanted = playback.hashes();
-        let link = playback.excerpt().expect("a moment is shown").encode_link();
+        let link = playback.excerpt().expect("no position").encode_link();
         assert!(link.len() < 1_000, "{} bytes", link.len());
-        let recording = Recording::decode_any(&link).expect("a link of our own");
+        let recording = Recording::decode_any(&link).expect("invalid link");
         let mut opened = Playback::<Server>::new(recording, RuleRegistries::default());
         opened
-            .go(Goal::Time(VirtualTime::new(1 << 40)))
-            .expect("it has it");
+            .seek(Goal::Time(VirtualTime::new(1 << 40)))
+            .expect("seek failed");
         assert_eq!(opened.hashes(), wanted, "seed {seed}");
         assert!(opened.matches_recording());
         // A shared link supports seeking like any other recording.
-        opened.go(Goal::Back).expect("it goes back");
+        opened.seek(Goal::Back).expect("step failed");
         assert!(opened.hashes() != wanted);
         for nth in 0..link.len() {
             let mut damaged = link.clone();
             damaged[nth] ^= 0x10;
             if let Ok(recording) = Recording::decode_any(&damaged) {
                 let mut opened = Playback::<Server>::new(recording, RuleRegistries::default());
-                let _ = opened.go(Goal::Time(VirtualTime::new(20_000_000)));
+                let _ = opened.seek(Goal::Time(VirtualTime::new(20_000_000)));
             }
         }
     }
 }
 
 /// Whether a frame shows the event being searched for. `before` is the previous round's frame.
-type Shown = fn(before: &Frame, frame: &Frame) -> bool;
+type FramePredicate = fn(before: &Frame, frame: &Frame) -> bool;
 
 /// Search conditions, each with a predicate that recognizes the event in a frame.
-const SEARCHED: [(UntilEvent, Option<StoreId>, Shown); 6] = [
+const SEARCH_CASES: [(UntilEvent, Option<StoreId>, FramePredicate); 6] = [
     (UntilEvent::Vote, None, |_, frame| {
         frame.facts.iter().any(is_vote)
     }),
@@ -461,7 +482,7 @@ const SEARCHED: [(UntilEvent, Option<StoreId>, Shown); 6] = [
         Some(StoreId::new(3)),
         |_, frame| {
             let mut arrived = frame.arrived.iter();
-            arrived.any(|one| one.to == StoreId::new(3) && one.kind == MessageKind::Append)
+            arrived.any(|it| it.to == StoreId::new(3) && it.kind == MessageKind::Append)
         },
     ),
     (
@@ -470,12 +491,12 @@ const SEARCHED: [(UntilEvent, Option<StoreId>, Shown); 6] = [
         |before, frame| {
             let lost = frame.lost.iter().map(|lost| &lost.message);
             let mut messages = frame.messages.iter().chain(lost);
-            let is_new = |one: &MessageFrame| one.id.event > before.event;
-            messages.any(|one| is_new(one) && one.kind == MessageKind::RequestVote)
+            let is_new = |it: &MessageFrame| it.id.event > before.event;
+            messages.any(|it| is_new(it) && it.kind == MessageKind::RequestVote)
         },
     ),
     (UntilEvent::Term(Term::new(8)), None, |before, frame| {
-        let reaches = |frame: &Frame| frame.stores.iter().any(|one| one.term >= Term::new(8));
+        let reaches = |frame: &Frame| frame.stores.iter().any(|it| it.term >= Term::new(8));
         // A restarted store had reached its term before.
         let starts = |fact: &FactFrame| matches!(fact.fact.body, FactBody::Started { .. });
         reaches(frame) && !reaches(before) && !frame.facts.iter().any(starts)
@@ -483,9 +504,7 @@ const SEARCHED: [(UntilEvent, Option<StoreId>, Shown); 6] = [
     (UntilEvent::Operation, None, |before, frame| {
         let ended = |frame: &Frame| {
             let ended = frame.operations.iter();
-            ended
-                .filter(|one| one.state != OperationState::Open)
-                .count()
+            ended.filter(|it| it.state != OperationState::Open).count()
         };
         ended(frame) > ended(before)
     }),
@@ -502,19 +521,19 @@ fn is_vote(fact: &FactFrame) -> bool {
 }
 
 /// A run with crashes, and with or without a reload.
-fn eventful(seed: u64, reloads: bool) -> Sim {
+fn run_with_crashes(seed: u64, reloads: bool) -> Sim {
     let mut sim = Sim::new(SimulationConfig::without_faults(seed));
     for round in 0..4 {
         sim.run_ms(1_000);
         let command = Command::put("key", "value");
         let submitted = sim.act(Action::Submit { command, via: None });
-        submitted.expect("the client takes it");
+        submitted.expect("submit was rejected");
         sim.run_ms(200);
         let first = leader(&sim);
         crash(&mut sim, first);
         sim.run_ms(1_200);
         let started = sim.act(Action::Start { store: first });
-        started.expect("it is down");
+        started.expect("start was rejected");
         if reloads && round == 1 {
             sim.reload();
         }
@@ -524,28 +543,28 @@ fn eventful(seed: u64, reloads: bool) -> Sim {
 
 #[test]
 fn search_finds_every_match_in_both_directions() {
-    let begin = Goal::Event {
+    let start = Goal::Event {
         event: EventId { segment: 1, seq: 0 },
         now: None,
     };
-    let mut playback = playback(&mut eventful(3, true));
-    playback.go(begin).expect("it has a beginning");
-    let mut before = playback.frame(None).expect("a moment is shown");
-    let mut shown = SEARCHED.map(|_| Vec::new());
+    let mut playback = playback(&mut run_with_crashes(3, true));
+    playback.seek(start).expect("seek failed");
+    let mut before = playback.frame(None).expect("no position");
+    let mut shown = SEARCH_CASES.map(|_| Vec::new());
     loop {
-        playback.go(Goal::Forward).expect("it goes on");
-        let frame = playback.frame(None).expect("a moment is shown");
+        playback.seek(Goal::Forward).expect("step failed");
+        let frame = playback.frame(None).expect("no position");
         if frame.event == before.event {
             break;
         }
-        for ((.., is_shown), events) in SEARCHED.iter().zip(&mut shown) {
+        for ((.., is_shown), events) in SEARCH_CASES.iter().zip(&mut shown) {
             if is_shown(&before, &frame) {
                 events.push(frame.event);
             }
         }
         before = frame;
     }
-    for ((event, store, _), mut events) in SEARCHED.into_iter().zip(shown) {
+    for ((event, store, _), mut events) in SEARCH_CASES.into_iter().zip(shown) {
         assert!(!events.is_empty(), "{event:?} never happened");
         let region = None;
         let until = Until {
@@ -554,16 +573,16 @@ fn search_finds_every_match_in_both_directions() {
             region,
         };
         for is_later in [true, false] {
-            let from = if is_later { begin } else { Goal::End };
-            playback.go(from).expect("it has both ends");
+            let from = if is_later { start } else { Goal::End };
+            playback.seek(from).expect("seek failed");
             let search = Goal::Search { until, is_later };
             for event in &events {
-                playback.go(search).expect("it happened");
-                let found = playback.hashes().expect("a moment is shown").event;
+                playback.seek(search).expect("search failed");
+                let found = playback.hashes().expect("no position").event;
                 assert_eq!(found, *event, "{until:?}, later: {is_later}");
             }
             let none = Err(SeekError::NotFound { until, is_later });
-            assert_eq!(playback.go(search), none);
+            assert_eq!(playback.seek(search), none);
             events.reverse();
         }
     }
@@ -571,27 +590,27 @@ fn search_finds_every_match_in_both_directions() {
 
 #[test]
 fn run_until_stops_at_first_search_match() {
-    let mut playback = playback(&mut eventful(5, false));
-    for (event, store, _) in SEARCHED {
+    let mut playback = playback(&mut run_with_crashes(5, false));
+    for (event, store, _) in SEARCH_CASES {
         let region = None;
         let until = Until {
             event,
             store,
             region,
         };
-        let begin = Goal::Time(VirtualTime::new(300_000));
-        playback.go(begin).expect("it has a beginning");
+        let start = Goal::Time(VirtualTime::new(300_000));
+        playback.seek(start).expect("seek failed");
         let search = Goal::Search {
             until,
             is_later: true,
         };
-        playback.go(search).expect("it happened");
-        let found = playback.hashes().expect("a moment is shown");
-        playback.go(Goal::Back).expect("it goes back");
-        let excerpt = playback.excerpt().expect("a moment is shown");
+        playback.seek(search).expect("search failed");
+        let found = playback.hashes().expect("no position");
+        playback.seek(Goal::Back).expect("step failed");
+        let excerpt = playback.excerpt().expect("no position");
         let run = Continuation::<Server>::new(excerpt, RuleRegistries::default());
         let run = run.and_then(|run| run.advance(found.now));
-        let mut run = run.expect("the excerpt replays").finish();
+        let mut run = run.expect("replay diverged").finish();
         let (conductor, host) = (&mut run.conductor, &mut run.host);
         conductor.run_until(Some(until));
         while conductor.event() < found.event {

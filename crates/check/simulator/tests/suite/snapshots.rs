@@ -10,13 +10,13 @@ use types::{
 };
 
 use crate::support::{
-    Sim, act, all, check_replay, frame, isolate, peer, set, store, wait_for_leader, write,
+    Sim, act, check_replay, frame, isolate, peer, set, store, store_ids, wait_for_leader, write,
 };
 
 const KEYS: u64 = 40;
 
 /// Three stores. S3 was cut off while the others wrote and compacted their logs.
-fn behind(seed: u64, change: impl FnOnce(&mut Settings)) -> Sim {
+fn cluster_with_lagging_store(seed: u64, change: impl FnOnce(&mut Settings)) -> Sim {
     let mut config = SimulationConfig::without_faults(seed);
     let settings = &mut config.cluster.settings;
     *settings = Settings {
@@ -38,17 +38,17 @@ fn behind(seed: u64, change: impl FnOnce(&mut Settings)) -> Sim {
     sim
 }
 
-fn has_all(sim: &Sim, id: StoreId) -> bool {
+fn has_all_keys(sim: &Sim, id: StoreId) -> bool {
     let is_up = sim
         .conductor()
-        .running()
+        .running_stores()
         .iter()
         .any(|(running, _)| *running == id);
     is_up && peer(sim, id).data_len >= KEYS && peer(sim, id).snapshot == SnapshotState::Idle
 }
 
-fn catches_up(sim: &mut Sim) {
-    let done = |sim: &mut Sim| has_all(sim, store(3));
+fn assert_catches_up(sim: &mut Sim) {
+    let done = |sim: &mut Sim| has_all_keys(sim, store(3));
     assert!(
         sim.run_until_condition(60_000, done),
         "{:?}",
@@ -59,7 +59,7 @@ fn catches_up(sim: &mut Sim) {
 #[test]
 fn snapshot_chunks_do_not_starve_heartbeats() {
     for seed in 0..3 {
-        let mut sim = behind(seed, |_| {});
+        let mut sim = cluster_with_lagging_store(seed, |_| {});
         // A chunk takes a hundred milliseconds.
         set(&mut sim, "bytes_per_ms", 20);
         act(&mut sim, Action::Heal);
@@ -69,14 +69,14 @@ fn snapshot_chunks_do_not_starve_heartbeats() {
             sim.run_ms(10);
             let state = peer(&sim, store(3)).snapshot;
             // By now, all messages sent before the transfer have been delivered.
-            let is_under_way = matches!(state, SnapshotState::Receiving { got: 4.., .. });
+            let is_receiving = matches!(state, SnapshotState::Receiving { got: 4.., .. });
             let messages = frame(&mut sim).messages;
             for message in messages.iter().filter(|message| message.to == store(3)) {
                 match (message.kind, message.detail) {
                     (MessageKind::Chunk, MessageDetail::Chunk(nth)) => {
                         chunks.insert(nth);
                     }
-                    (MessageKind::Heartbeat, _) if is_under_way => {
+                    (MessageKind::Heartbeat, _) if is_receiving => {
                         heartbeats.push(message.due.since(message.sent) / 1_000);
                     }
                     _ => {}
@@ -87,11 +87,11 @@ fn snapshot_chunks_do_not_starve_heartbeats() {
                 SnapshotState::Applying { .. } => states.insert("applying"),
                 _ => false,
             };
-            if has_all(&sim, store(3)) {
+            if has_all_keys(&sim, store(3)) {
                 break;
             }
         }
-        assert!(has_all(&sim, store(3)), "seed {seed}");
+        assert!(has_all_keys(&sim, store(3)), "seed {seed}");
         assert!(chunks.len() >= 20, "seed {seed}: {chunks:?}");
         assert_eq!(states.len(), 2, "seed {seed}: {states:?}");
         // The bound allows for the latency, one chunk, and a few small messages.
@@ -113,12 +113,12 @@ fn snapshot_chunks_do_not_starve_heartbeats() {
 #[test]
 fn snapshot_completes_over_lossy_network() {
     for seed in 0..10 {
-        let mut sim = behind(seed, |_| {});
+        let mut sim = cluster_with_lagging_store(seed, |_| {});
         act(&mut sim, Action::Heal);
         set(&mut sim, "loss_permille", 100);
         set(&mut sim, "duplicate_permille", 100);
         set(&mut sim, "reorder_permille", 100);
-        catches_up(&mut sim);
+        assert_catches_up(&mut sim);
         check_replay(&mut sim);
     }
 }
@@ -126,7 +126,7 @@ fn snapshot_completes_over_lossy_network() {
 #[test]
 fn snapshot_survives_crash_during_install() {
     for seed in 0..10 {
-        let mut sim = behind(seed, |_| {});
+        let mut sim = cluster_with_lagging_store(seed, |_| {});
         sim.crash_at(store(3), CrashPoint::InSnapshotInstall);
         act(&mut sim, Action::Heal);
         let is_down = |sim: &mut Sim| sim.node(store(3)).is_none();
@@ -136,7 +136,7 @@ fn snapshot_survives_crash_during_install() {
         isolate(&mut sim, &[store(3)]);
         // The host may have restarted it already.
         drop(sim.act(Action::Start { store: store(3) }));
-        catches_up(&mut sim);
+        assert_catches_up(&mut sim);
         act(&mut sim, Action::Heal);
         write(&mut sim, "fresh", "value");
         check_replay(&mut sim);
@@ -146,20 +146,21 @@ fn snapshot_survives_crash_during_install() {
 #[test]
 fn snapshot_completes_despite_crashes() {
     for seed in 0..10 {
-        let mut sim = behind(seed, |settings| settings.snapshot_chunk_bytes = 500);
+        let mut sim =
+            cluster_with_lagging_store(seed, |settings| settings.snapshot_chunk_bytes = 500);
         act(&mut sim, Action::Heal);
         for turn in 0..6 {
             sim.run_ms(150 + 40 * seed);
-            let victim = all(&sim)[(turn + seed as usize) % 3];
+            let victim = store_ids(&sim)[(turn + seed as usize) % 3];
             drop(sim.act(Action::Crash { store: victim }));
             sim.run_ms(100);
             drop(sim.act(Action::Start { store: victim }));
         }
-        for id in all(&sim) {
+        for id in store_ids(&sim) {
             // This fails harmlessly for stores that are already running.
             drop(sim.act(Action::Start { store: id }));
         }
-        catches_up(&mut sim);
+        assert_catches_up(&mut sim);
         check_replay(&mut sim);
     }
 }

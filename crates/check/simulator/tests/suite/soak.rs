@@ -26,7 +26,7 @@ fn first_seed() -> u64 {
 }
 
 /// Runs `seeds` commit-derived seeds and asserts that none fails.
-fn soak(profile: Profile, seeds: u64) -> Totals {
+fn run_soak(profile: Profile, seeds: u64) -> Totals {
     let from = first_seed();
     let mut all = Totals::new(profile);
     thread::scope(|scope| {
@@ -35,36 +35,36 @@ fn soak(profile: Profile, seeds: u64) -> Totals {
             scope.spawn(move || Vec::from_iter(seeds.map(|seed| run(seed, profile, None))))
         };
         for part in Vec::from_iter((0..THREADS).map(part)) {
-            for report in part.join().expect("a run does not panic") {
+            for report in part.join().expect("worker thread panicked") {
                 all.add(&report);
             }
         }
     });
-    let words = words(&all);
-    assert!(words.is_empty(), "{}", words.join("\n"));
+    let failures = format_failures(&all);
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
     assert_eq!(all.seeds, seeds);
     assert!(all.unknown.is_empty(), "no verdict: {:?}", all.unknown);
     all
 }
 
 /// Formats each failure with the command that reproduces it.
-fn words(totals: &Totals) -> Vec<String> {
+fn format_failures(totals: &Totals) -> Vec<String> {
     let failures = totals.failures.iter();
-    let words = failures.map(|failure| format!("{failure}\n  {}", failure.command(None)));
-    words.collect()
+    let lines = failures.map(|failure| format!("{failure}\n  {}", failure.command(None)));
+    lines.collect()
 }
 
 #[test]
 fn store_and_raft_soaks_pass() {
-    soak(Profile::Raft, SEEDS);
-    check_liveness(&soak(Profile::Store, SEEDS));
+    run_soak(Profile::Raft, SEEDS);
+    check_liveness(&run_soak(Profile::Store, SEEDS));
 }
 
 #[test]
 #[ignore = "further seeds"]
 fn store_and_raft_soaks_pass_on_more_seeds() {
-    soak(Profile::Raft, MORE_SEEDS);
-    check_liveness(&soak(Profile::Store, MORE_SEEDS));
+    run_soak(Profile::Raft, MORE_SEEDS);
+    check_liveness(&run_soak(Profile::Store, MORE_SEEDS));
 }
 
 /// Asserts that clients make progress and that there is a leader at least half the time.
@@ -76,13 +76,13 @@ fn check_liveness(totals: &Totals) {
 
 #[test]
 fn multiraft_soak_passes() {
-    check_liveness(&soak(Profile::MultiRaft, REGION_SEEDS));
+    check_liveness(&run_soak(Profile::MultiRaft, REGION_SEEDS));
 }
 
 #[test]
 #[ignore = "further seeds"]
 fn long_multiraft_soak_covers_all_events() {
-    let all = soak(Profile::MultiRaft, MANY_REGION_SEEDS);
+    let all = run_soak(Profile::MultiRaft, MANY_REGION_SEEDS);
     check_liveness(&all);
     assert!(
         all.faults.values().all(|times| *times > 0),
@@ -99,14 +99,14 @@ fn regression_seeds_pass() {
     let lines = include_str!("../failed-seeds.txt").lines();
     let mut failed = Vec::new();
     for line in lines.filter(|line| !line.starts_with('#')) {
-        let words: Vec<&str> = line.splitn(3, ' ').collect();
-        let [profile, seed, why] = words[..] else {
-            panic!("no profile, seed and reason: {line}");
+        let fields: Vec<&str> = line.splitn(3, ' ').collect();
+        let [profile, seed, reason] = fields[..] else {
+            panic!("expected `PROFILE SEED REASON`, got: {line}");
         };
-        let profile = profile.parse().expect("a profile");
-        let report = run(seed.parse().expect("a seed"), profile, None);
+        let profile = profile.parse().expect("invalid profile");
+        let report = run(seed.parse().expect("invalid seed"), profile, None);
         let failures = report.failures.iter();
-        failed.extend(failures.map(|failure| format!("{failure}, once {why}")));
+        failed.extend(failures.map(|failure| format!("{failure} (regression: {reason})")));
     }
     assert!(failed.is_empty(), "{}", failed.join("\n"));
 }

@@ -14,7 +14,7 @@ fn writes_needed(sim: &mut Sim, key: &str) -> u32 {
         sim.run_ms(4_000);
         matches!(state(sim, id), OperationState::Done { .. })
     };
-    (1..=5).find(is_acknowledged).expect("a write succeeds")
+    (1..=5).find(is_acknowledged).expect("no write succeeded")
 }
 
 /// Sends a voter change to the leader outside of `stale`, and waits for it.
@@ -22,7 +22,7 @@ fn move_region(sim: &mut Sim, stale: &[StoreId], to: &[u64]) {
     sim.run_ms(3_000);
     let stores = frame(sim).stores.into_iter();
     let mut leaders = stores.filter(|it| it.role == Role::Leader && !stale.contains(&it.id));
-    let leader = leaders.next().expect("a leader").id;
+    let leader = leaders.next().expect("no leader").id;
     admin(sim, leader, voters(to));
     sim.run_ms(3_000);
 }

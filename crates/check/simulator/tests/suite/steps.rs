@@ -2,7 +2,7 @@ use std::sync::Arc;
 
 use cluster::{ClusterConfig, Conductor, HostEffect, Next, StoreRequest, sim::HostConfig};
 use types::{
-    frame::Owed,
+    frame::PendingIo,
     id::{Cycle, StoreId},
     io::Output,
     settings::Settings,
@@ -36,7 +36,7 @@ fn step_delivers_at_most_one_input() {
             Next::Round(round) => {
                 assert_eq!(round.first, round.last);
                 assert_eq!(round.deliveries.len(), 1);
-                conductor.answer(round.deliveries[0].store, idle_output());
+                conductor.submit_output(round.deliveries[0].store, idle_output());
             }
             other => panic!("{other:?}"),
         }
@@ -59,7 +59,7 @@ fn hashes_are_stable_without_steps() {
     sim.recording();
     assert_eq!(sim.end(), end);
     sim.run_until(until);
-    assert_eq!(sim.end(), end, "the clock stands");
+    assert_eq!(sim.end(), end, "the clock should not advance");
 }
 
 #[test]
@@ -72,21 +72,21 @@ fn boot_waits_for_loads_then_uses_one_round() {
         image: true,
     };
     assert_eq!(effects, [load(1), load(2), load(3)]);
-    let owed = |id| Owed::Load {
+    let pending = |id| PendingIo::Load {
         store: StoreId::new(id),
     };
     assert_eq!(
         conductor.next(seconds(9)),
-        Next::Held(vec![owed(1), owed(2), owed(3)])
+        Next::Held(vec![pending(1), pending(2), pending(3)])
     );
     for id in [3, 1] {
         conductor.loaded(StoreId::new(id), Cycle::ZERO, Some(<_>::default()));
     }
-    assert_eq!(conductor.next(seconds(9)), Next::Held(vec![owed(2)]));
+    assert_eq!(conductor.next(seconds(9)), Next::Held(vec![pending(2)]));
     assert_eq!(conductor.now(), VirtualTime::ZERO);
     conductor.load_late(StoreId::new(2));
     let Next::Round(round) = conductor.next(seconds(9)) else {
-        panic!("two stores can boot");
+        panic!("expected a round that boots two stores");
     };
     let stores: Vec<u64> = round
         .deliveries
@@ -102,10 +102,10 @@ fn boot_waits_for_loads_then_uses_one_round() {
 #[test]
 fn outputs_are_processed_in_store_order() {
     let run = |order: [u64; 3]| {
-        let mut conductor = booting();
+        let mut conductor = booting_conductor();
         for id in order {
             assert!(conductor.is_round_open());
-            assert!(conductor.answer(StoreId::new(id), writing()));
+            assert!(conductor.submit_output(StoreId::new(id), output_with_write()));
         }
         assert!(!conductor.is_round_open());
         (conductor.run_hash(), conductor.state_hash())
@@ -115,17 +115,17 @@ fn outputs_are_processed_in_store_order() {
 
 #[test]
 fn early_disk_completion_is_deferred() {
-    let mut conductor = booting();
+    let mut conductor = booting_conductor();
     for id in 1..=3 {
-        conductor.answer(StoreId::new(id), writing());
+        conductor.submit_output(StoreId::new(id), output_with_write());
     }
     let before = conductor.state_hash();
     conductor.disk_done(StoreId::new(2), Cycle::new(1));
     assert_eq!(conductor.state_hash(), before);
-    let Next::Held(owed) = conductor.next(seconds(1)) else {
-        panic!("the disks of two stores are not done");
+    let Next::Held(pending) = conductor.next(seconds(1)) else {
+        panic!("expected to wait for two disks");
     };
-    assert!(!owed.contains(&Owed::Disk {
+    assert!(!pending.contains(&PendingIo::Disk {
         store: StoreId::new(2),
         cycle: Cycle::new(1),
     }));
@@ -133,25 +133,25 @@ fn early_disk_completion_is_deferred() {
 
 #[test]
 fn unexpected_output_is_dropped() {
-    let mut conductor = booting();
+    let mut conductor = booting_conductor();
     let store = StoreId::new(2);
     conductor
         .act(types::action::Action::Crash { store })
-        .expect("it is starting");
-    assert!(!conductor.answer(store, writing()));
-    assert!(conductor.answer(StoreId::new(1), idle_output()));
+        .expect("crash was rejected");
+    assert!(!conductor.submit_output(store, output_with_write()));
+    assert!(conductor.submit_output(StoreId::new(1), idle_output()));
     assert!(
-        !conductor.answer(StoreId::new(1), idle_output()),
-        "one answer is enough"
+        !conductor.submit_output(StoreId::new(1), idle_output()),
+        "a second output should be dropped"
     );
 }
 
 #[test]
 fn wakeup_in_past_does_not_stall_clock() {
-    let mut conductor = booting();
+    let mut conductor = booting_conductor();
     for id in 1..=3 {
         let wake_at = Some(StoreTime::ZERO);
-        conductor.answer(
+        conductor.submit_output(
             StoreId::new(id),
             Output {
                 wake_at,
@@ -177,7 +177,7 @@ fn new_conductor() -> Conductor {
 }
 
 /// Returns a conductor that is waiting for the first outputs of its three stores.
-fn booting() -> Conductor {
+fn booting_conductor() -> Conductor {
     let mut conductor = new_conductor();
     conductor.begin();
     for id in 1..=3 {
@@ -193,7 +193,7 @@ fn idle_output() -> Output {
 }
 
 /// Returns an output with a disk write.
-fn writing() -> Output {
+fn output_with_write() -> Output {
     Output {
         write: Some(Arc::new(types::disk::DiskWrite {
             cycle: Cycle::new(1),
@@ -211,9 +211,9 @@ fn idle_cluster_reports_only_timer_resets() {
     sim.run_until(seconds(40));
     let facts = frame(&mut sim).facts;
     assert!(!facts.is_empty());
-    for told in facts {
-        let is_reset = matches!(told.fact.body, FactBody::TimerReset { .. });
-        assert!(is_reset, "{told:?}");
+    for report in facts {
+        let is_reset = matches!(report.fact.body, FactBody::TimerReset { .. });
+        assert!(is_reset, "{report:?}");
     }
     assert!(sim.conductor().is_idle());
     submit(&mut sim, put("key", "value"), None);

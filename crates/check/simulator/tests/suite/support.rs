@@ -9,7 +9,7 @@ use cluster::{
     sim::{Simulation, SimulationConfig},
 };
 use types::{
-    action::{Acted, Action, OperationId},
+    action::{Action, ActionOutcome, OperationId},
     frame::{Frame, OperationState},
     id::StoreId,
     raft::{LogIndex, Role},
@@ -41,42 +41,42 @@ pub(crate) fn cluster_with_leader(seed: u64) -> (Sim, StoreId) {
     (sim, leader)
 }
 
-/// Runs until there is a leader on a store other than `not`.
-pub(crate) fn wait_for_leader(sim: &mut Sim, not: &[StoreId]) -> StoreId {
-    let found = sim.run_until_condition(10_000, |sim| leader(sim, not).is_some());
+/// Runs until there is a leader on a store other than `excluded`.
+pub(crate) fn wait_for_leader(sim: &mut Sim, excluded: &[StoreId]) -> StoreId {
+    let found = sim.run_until_condition(10_000, |sim| leader(sim, excluded).is_some());
     assert!(found, "no leader after 10 s at {}", sim.conductor().now());
-    leader(sim, not).expect("a leader was found")
+    leader(sim, excluded).expect("no leader")
 }
 
-/// The running leader with the highest term, except for the stores in `not`.
-pub(crate) fn leader(sim: &Sim, not: &[StoreId]) -> Option<StoreId> {
-    let running = sim.conductor().running().into_iter();
+/// The running leader with the highest term, except for the stores in `excluded`.
+pub(crate) fn leader(sim: &Sim, excluded: &[StoreId]) -> Option<StoreId> {
+    let running = sim.conductor().running_stores().into_iter();
     let stores = running.filter(|(id, _)| *id != StoreId::SCHEDULER);
-    let leads = stores.filter_map(|(id, _)| {
+    let leaders = stores.filter_map(|(id, _)| {
         let view = peer(sim, id);
-        (view.role == Role::Leader && !not.contains(&id)).then_some((view.hard_state.term, id))
+        (view.role == Role::Leader && !excluded.contains(&id)).then_some((view.hard_state.term, id))
     });
-    leads.max().map(|(_, id)| id)
+    leaders.max().map(|(_, id)| id)
 }
 
 /// The peer of a running store.
 pub(crate) fn peer(sim: &Sim, id: StoreId) -> PeerView {
     let view = sim
         .node(id)
-        .expect("the store runs")
+        .expect("store is down")
         .store()
-        .expect("a store")
+        .expect("no store")
         .view();
-    view.peers.into_iter().next().expect("a store has a peer")
+    view.peers.into_iter().next().expect("no peer")
 }
 
-pub(crate) fn commit(sim: &Sim, id: StoreId) -> LogIndex {
+pub(crate) fn commit_index(sim: &Sim, id: StoreId) -> LogIndex {
     peer(sim, id).hard_state.commit
 }
 
 pub(crate) fn act(sim: &mut Sim, action: Action) {
-    let word = format!("{action:?}");
-    assert_eq!(sim.act(action), Ok(Acted::Done), "{word}");
+    let description = format!("{action:?}");
+    assert_eq!(sim.act(action), Ok(ActionOutcome::Done), "{description}");
 }
 
 pub(crate) fn crash(sim: &mut Sim, store: StoreId) {
@@ -101,7 +101,7 @@ pub(crate) fn split_at(key: &str) -> AdminCommand {
 }
 
 /// Returns the number of regions on a running store.
-pub(crate) fn regions_of(sim: &Sim, store: StoreId) -> usize {
+pub(crate) fn region_count(sim: &Sim, store: StoreId) -> usize {
     let node = sim.node(store).and_then(|node| node.store());
     node.map_or(0, |node| node.groups().count())
 }
@@ -113,13 +113,15 @@ pub(crate) fn set(sim: &mut Sim, name: &str, value: u64) {
 }
 
 /// Partitions these stores from all others.
-pub(crate) fn isolate(sim: &mut Sim, alone: &[StoreId]) {
-    let (left, right) = all(sim).into_iter().partition(|id| alone.contains(id));
+pub(crate) fn isolate(sim: &mut Sim, isolated: &[StoreId]) {
+    let (left, right) = store_ids(sim)
+        .into_iter()
+        .partition(|id| isolated.contains(id));
     let groups = vec![left, right];
     act(sim, Action::Partition { groups });
 }
 
-pub(crate) fn all(sim: &Sim) -> Vec<StoreId> {
+pub(crate) fn store_ids(sim: &Sim) -> Vec<StoreId> {
     (1..=sim.conductor().settings().stores)
         .map(StoreId::new)
         .collect()
@@ -127,8 +129,8 @@ pub(crate) fn all(sim: &Sim) -> Vec<StoreId> {
 
 pub(crate) fn submit(sim: &mut Sim, command: Command, via: Option<StoreId>) -> OperationId {
     match sim.act(Action::Submit { command, via }) {
-        Ok(Acted::Submitted(id)) => id,
-        other => panic!("a command was refused: {other:?}"),
+        Ok(ActionOutcome::Submitted(id)) => id,
+        other => panic!("command was rejected: {other:?}"),
     }
 }
 
@@ -148,15 +150,15 @@ pub(crate) fn frame(sim: &mut Sim) -> Frame {
 pub(crate) fn state(sim: &mut Sim, id: OperationId) -> OperationState {
     let operations = frame(sim).operations;
     let operation = operations.into_iter().find(|operation| operation.id == id);
-    operation.expect("the operation is remembered").state
+    operation.expect("operation not in frame").state
 }
 
 /// Runs until an operation finishes, and asserts that it was acknowledged.
-pub(crate) fn done(sim: &mut Sim, id: OperationId) -> CommandResult {
+pub(crate) fn wait_for_result(sim: &mut Sim, id: OperationId) -> CommandResult {
     let settled = |sim: &mut Sim| state(sim, id) != OperationState::Open;
     assert!(
         sim.run_until_condition(20_000, settled),
-        "{id} is open for 20 s"
+        "{id} is still pending after 20 s"
     );
     match state(sim, id) {
         OperationState::Done { result, .. } => result,
@@ -167,57 +169,57 @@ pub(crate) fn done(sim: &mut Sim, id: OperationId) -> CommandResult {
 /// Writes a value and waits for the acknowledgment, retrying on failure. The client may time out on
 /// an unresponsive store, and an unreliable host can require several attempts.
 pub(crate) fn write(sim: &mut Sim, key: &str, value: &str) {
-    let mut ends = Vec::new();
+    let mut failures = Vec::new();
     for _ in 0..10 {
         let id = submit(sim, put(key, value), None);
         let settled = |sim: &mut Sim| state(sim, id) != OperationState::Open;
         assert!(
             sim.run_until_condition(20_000, settled),
-            "{id} is open for 20 s"
+            "{id} is still pending after 20 s"
         );
         match state(sim, id) {
             OperationState::Done { result, .. } => return assert_eq!(result, CommandResult::Put),
-            other => ends.push(other),
+            other => failures.push(other),
         }
     }
     let now = sim.conductor().now();
-    panic!("{key} could not be written at {now}: {ends:?}");
+    panic!("{key} could not be written at {now}: {failures:?}");
 }
 
 pub(crate) fn read(sim: &mut Sim, key: &str) -> Option<String> {
     let id = submit(sim, get(key), None);
-    match done(sim, id) {
+    match wait_for_result(sim, id) {
         CommandResult::Get { value } => {
             value.map(|value| String::from_utf8_lossy(&value).into_owned())
         }
-        other => panic!("a get brought {other:?}"),
+        other => panic!("unexpected result for get: {other:?}"),
     }
 }
 
 /// Heals all faults, runs until all stores agree, and asserts that a new write succeeds.
 pub(crate) fn converge(sim: &mut Sim) {
-    for id in all(sim) {
+    for id in store_ids(sim) {
         sim.set_stuck(id, false);
     }
     act(sim, Action::Heal);
     for name in ["loss_permille", "duplicate_permille", "reorder_permille"] {
         set(sim, name, 0);
     }
-    for id in all(sim) {
+    for id in store_ids(sim) {
         // This fails harmlessly for stores that are already running.
         drop(sim.act(Action::Start { store: id }));
     }
-    let whole = |sim: &mut Sim| agreement(sim).is_ok();
-    let agreed = sim.run_until_condition(30_000, whole);
-    assert!(agreed, "no agreement: {:?}", agreement(sim));
+    let has_converged = |sim: &mut Sim| check_agreement(sim).is_ok();
+    let agreed = sim.run_until_condition(30_000, has_converged);
+    assert!(agreed, "no agreement: {:?}", check_agreement(sim));
     write(sim, "fresh", "value");
 }
 
 /// Checks that all stores are running and have identical, fully committed and applied logs.
-pub(crate) fn agreement(sim: &Sim) -> Result<(), String> {
-    let stores = all(sim);
-    if sim.conductor().running().len() != stores.len() {
-        return Err(format!("{:?} run", sim.conductor().running()));
+pub(crate) fn check_agreement(sim: &Sim) -> Result<(), String> {
+    let stores = store_ids(sim);
+    if sim.conductor().running_stores().len() != stores.len() {
+        return Err(format!("running: {:?}", sim.conductor().running_stores()));
     }
     let first = peer(sim, stores[0]);
     for id in stores {
@@ -238,7 +240,7 @@ pub(crate) fn agreement(sim: &Sim) -> Result<(), String> {
 
 /// Replays the recording so far and asserts that it ends with the current hashes.
 pub(crate) fn check_replay(sim: &mut Sim) -> Vec<SegmentEnd> {
-    let recording = Recording::decode(sim.recording()).expect("our own recording is readable");
+    let recording = Recording::decode(sim.recording()).expect("invalid recording");
     let seed = sim.conductor().settings().seed;
     match replay(&recording) {
         Ok(replayed) => {

@@ -5,7 +5,7 @@ use std::cell::Cell;
 use cluster::{replay::Goal, sim::SimulationConfig};
 use types::{
     action::{Action, CrashMoment},
-    frame::{FactFrame, Happening, StoreFrame, WhyTopic},
+    frame::{FactFrame, StoreFrame, TimelineItem, WhyTopic},
     id::{RegionId, StoreId},
     link::LinkPlan,
     raft::{AppendRefusal, RaftFact, Role, VoteVerdict},
@@ -18,7 +18,7 @@ use types::{
 use crate::{
     seek::playback,
     support::{
-        Sim, act, admin, all, cluster_with_leader, crash, frame, isolate, put, submit,
+        Sim, act, admin, cluster_with_leader, crash, frame, isolate, put, store_ids, submit,
         wait_for_leader,
     },
 };
@@ -26,16 +26,16 @@ use crate::{
 const REGION: RegionId = RegionId::new(1);
 
 /// Returns the causal chain for `topic` at the end of the run.
-fn why(sim: &mut Sim, topic: WhyTopic) -> Vec<Happening> {
+fn why(sim: &mut Sim, topic: WhyTopic) -> Vec<TimelineItem> {
     let mut playback = playback(sim);
     let end = Goal::Time(VirtualTime::new(1 << 40));
-    playback.go(end).expect("it has an end");
-    playback.why(topic, REGION).expect("it has it")
+    playback.seek(end).expect("seek failed");
+    playback.explain(topic, REGION).expect("seek failed")
 }
 
 /// Returns the store and a label for each step in the chain. User actions have no store.
-fn words(why: &[Happening]) -> Vec<(Option<StoreId>, &'static str)> {
-    let word = |body: &FactBody| match body {
+fn labels(why: &[TimelineItem]) -> Vec<(Option<StoreId>, &'static str)> {
+    let label = |body: &FactBody| match body {
         FactBody::PeerRemoved { .. } => "destroyed",
         FactBody::Crashed(_) => "crashed",
         FactBody::RegionChanged {
@@ -46,20 +46,20 @@ fn words(why: &[Happening]) -> Vec<(Option<StoreId>, &'static str)> {
             RaftFact::RoleChanged { role, .. } => match role {
                 Role::Leader => "leads",
                 Role::Follower => "follows",
-                Role::Candidate | Role::PreCandidate => "asks",
+                Role::Candidate | Role::PreCandidate => "campaigns",
             },
             RaftFact::VoteDecided { verdict, .. } => match verdict {
                 VoteVerdict::Granted => "votes",
                 _ => "refuses",
             },
             RaftFact::AppendRefused { .. } => "refuses entries",
-            other => panic!("{other:?} is no reason"),
+            other => panic!("{other:?} is not a valid cause"),
         },
-        other => panic!("{other:?} is no reason"),
+        other => panic!("{other:?} is not a valid cause"),
     };
-    let link = |link: &Happening| match link {
-        Happening::Act { .. } => (None, "you"),
-        Happening::Fact(fact) => (Some(fact.store), word(&fact.fact.body)),
+    let link = |link: &TimelineItem| match link {
+        TimelineItem::Act { .. } => (None, "you"),
+        TimelineItem::Fact(fact) => (Some(fact.store), label(&fact.fact.body)),
     };
     why.iter().map(link).collect()
 }
@@ -76,19 +76,19 @@ fn vote_is_traced_to_campaign_and_crash() {
         let second = wait_for_leader(&mut sim, &[first]);
         sim.run_ms(300);
         let stores = stores(&mut sim);
-        let mut voters = stores.iter().filter(|one| one.vote == Some(second));
+        let mut voters = stores.iter().filter(|it| it.vote == Some(second));
         let voter = voters
-            .find(|one| one.id != second)
-            .expect("others voted")
+            .find(|it| it.id != second)
+            .expect("no other voter")
             .id;
         let why = why(&mut sim, WhyTopic::Vote(voter));
         let wanted = [
             (None, "you"),
-            (Some(second), "asks"),
+            (Some(second), "campaigns"),
             (Some(voter), "votes"),
         ];
-        assert_eq!(words(&why), wanted, "seed {seed}");
-        let Some(Happening::Fact(vote)) = why.last() else {
+        assert_eq!(labels(&why), wanted, "seed {seed}");
+        let Some(TimelineItem::Fact(vote)) = why.last() else {
             panic!("{why:?}");
         };
         let FactBody::Raft(RaftFact::VoteDecided {
@@ -107,7 +107,7 @@ fn vote_is_traced_to_campaign_and_crash() {
 fn missed_election_explains_missing_vote() {
     for seed in 0..5 {
         let (mut sim, first) = cluster_with_leader(seed);
-        let others = all(&sim).into_iter().filter(|one| *one != first);
+        let others = store_ids(&sim).into_iter().filter(|it| *it != first);
         let others: Vec<StoreId> = others.collect();
         // It learns of the new term only from the new leader.
         isolate(&mut sim, &[others[0]]);
@@ -116,25 +116,25 @@ fn missed_election_explains_missing_vote() {
         act(&mut sim, Action::Heal);
         let follows = |sim: &mut Sim| {
             let stores = stores(sim);
-            let missed = stores.iter().find(|one| one.id == others[0]);
-            missed.is_some_and(|one| one.leader == Some(second) && one.vote.is_none())
+            let missed = stores.iter().find(|it| it.id == others[0]);
+            missed.is_some_and(|it| it.leader == Some(second) && it.vote.is_none())
         };
         if !sim.run_until_condition(2_000, follows) {
             continue;
         }
-        let words = words(&why(&mut sim, WhyTopic::Vote(others[0])));
-        assert!(words.contains(&(Some(second), "leads")), "{words:?}");
-        assert!(words.contains(&(Some(others[0]), "follows")), "{words:?}");
+        let steps = labels(&why(&mut sim, WhyTopic::Vote(others[0])));
+        assert!(steps.contains(&(Some(second), "leads")), "{steps:?}");
+        assert!(steps.contains(&(Some(others[0]), "follows")), "{steps:?}");
         return;
     }
-    panic!("it always voted");
+    panic!("the isolated store voted in every seed");
 }
 
 #[test]
 fn rejected_append_reports_missing_entry() {
     let (mut sim, leader) = cluster_with_leader(1);
-    let behind = all(&sim).into_iter().find(|one| *one != leader);
-    let behind = behind.expect("there are five");
+    let behind = store_ids(&sim).into_iter().find(|it| *it != leader);
+    let behind = behind.expect("no follower");
     isolate(&mut sim, &[behind]);
     for key in ["a", "b", "c"] {
         submit(&mut sim, put(key, "1"), None);
@@ -166,12 +166,15 @@ fn rejected_append_reports_missing_entry() {
     };
     assert!(
         sim.run_until_condition(5_000, is_refused),
-        "nothing is refused"
+        "no append was rejected"
     );
-    let cause = cause.get().expect("it was found");
+    let cause = cause.get().expect("condition was met");
     let why = why(&mut sim, WhyTopic::Report(behind, cause));
-    assert_eq!(words(&why).last(), Some(&(Some(behind), "refuses entries")));
-    let Some(Happening::Fact(fact)) = why.last() else {
+    assert_eq!(
+        labels(&why).last(),
+        Some(&(Some(behind), "refuses entries"))
+    );
+    let Some(TimelineItem::Fact(fact)) = why.last() else {
         panic!("{why:?}");
     };
     let FactBody::Raft(RaftFact::AppendRefused {
@@ -188,8 +191,8 @@ fn rejected_append_reports_missing_entry() {
 fn rejected_vote_is_traced_to_campaign() {
     for seed in 0..5 {
         let (mut sim, first) = cluster_with_leader(seed);
-        let behind = all(&sim).into_iter().find(|one| *one != first);
-        let behind = behind.expect("there are five");
+        let behind = store_ids(&sim).into_iter().find(|it| *it != first);
+        let behind = behind.expect("no follower");
         isolate(&mut sim, &[behind]);
         submit(&mut sim, put("key", "value"), None);
         sim.run_ms(500);
@@ -214,35 +217,38 @@ fn rejected_vote_is_traced_to_campaign() {
             };
             let topic = WhyTopic::Report(refusal.store, refusal.fact.cause);
             let why = why(&mut sim, topic);
-            assert!(words(&why).contains(&(Some(behind), "asks")), "{why:?}");
-            assert_eq!(why.last(), Some(&Happening::Fact(Box::new(refusal))));
+            assert!(
+                labels(&why).contains(&(Some(behind), "campaigns")),
+                "{why:?}"
+            );
+            assert_eq!(why.last(), Some(&TimelineItem::Fact(Box::new(refusal))));
             return;
         }
     }
-    panic!("nobody was refused");
+    panic!("no vote was rejected");
 }
 
 /// A cluster of five stores with three replicas. Returns a store with a follower, and one without a
 /// replica.
-fn three_on_five() -> (Sim, StoreId, StoreId) {
+fn three_replica_cluster() -> (Sim, StoreId, StoreId) {
     let mut config = SimulationConfig::without_faults(2);
     let settings = &mut config.cluster.settings;
     (settings.replicas, settings.scheduler) = (3, true);
     let mut sim = Sim::new(config);
     let leads = |sim: &mut Sim| frame(sim).regions[0].leader;
     assert!(sim.run_until_condition(10_000, |sim| leads(sim).is_some()));
-    let leader = leads(&mut sim).expect("it was found");
+    let leader = leads(&mut sim).expect("condition was met");
     sim.run_ms(2_000);
     let frame = frame(&mut sim);
     let on = |store: &StoreId| frame.region.peer_on(*store).is_some();
-    let (with, without): (Vec<_>, Vec<_>) = all(&sim).into_iter().partition(on);
-    let with = with.into_iter().find(|one| *one != leader);
-    (sim, with.expect("three have one"), without[0])
+    let (with, without): (Vec<_>, Vec<_>) = store_ids(&sim).into_iter().partition(on);
+    let with = with.into_iter().find(|it| *it != leader);
+    (sim, with.expect("no follower"), without[0])
 }
 
 #[test]
 fn destroyed_peer_is_traced_to_conf_change() {
-    let (mut sim, gone, _) = three_on_five();
+    let (mut sim, gone, _) = three_replica_cluster();
     let request = OperatorRequest::RemovePeer {
         region: REGION,
         store: gone,
@@ -250,21 +256,19 @@ fn destroyed_peer_is_traced_to_conf_change() {
     act(&mut sim, Action::Operator { request });
     let is_gone = |sim: &mut Sim| {
         let stores = stores(sim);
-        stores
-            .iter()
-            .any(|one| one.id == gone && one.peer.is_none())
+        stores.iter().any(|it| it.id == gone && it.peer.is_none())
     };
-    assert!(sim.run_until_condition(20_000, is_gone), "it stays");
+    assert!(sim.run_until_condition(20_000, is_gone), "peer remains");
     let why = why(&mut sim, WhyTopic::Role(gone));
-    let words = words(&why);
-    let kinds: Vec<&str> = words.iter().map(|(_, word)| *word).collect();
+    let steps = labels(&why);
+    let kinds: Vec<&str> = steps.iter().map(|(_, label)| *label).collect();
     assert_eq!(kinds, ["you", "members", "destroyed"]);
-    assert_eq!(words[2].0, Some(gone));
+    assert_eq!(steps[2].0, Some(gone));
 }
 
 #[test]
 fn missing_replica_is_traced_to_partition() {
-    let (mut sim, _, new) = three_on_five();
+    let (mut sim, _, new) = three_replica_cluster();
     isolate(&mut sim, &[new]);
     let request = OperatorRequest::AddPeer {
         region: REGION,
@@ -274,42 +278,42 @@ fn missing_replica_is_traced_to_partition() {
     let is_member = |sim: &mut Sim| frame(sim).region.peer_on(new).is_some();
     assert!(
         sim.run_until_condition(20_000, is_member),
-        "it is no member"
+        "peer was not added"
     );
-    let words = words(&why(&mut sim, WhyTopic::Role(new)));
-    let kinds: Vec<&str> = words.iter().map(|(_, word)| *word).collect();
+    let steps = labels(&why(&mut sim, WhyTopic::Role(new)));
+    let kinds: Vec<&str> = steps.iter().map(|(_, label)| *label).collect();
     assert_eq!(kinds, ["you", "you", "members"]);
     let stores = stores(&mut sim);
-    assert!(stores.iter().any(|one| one.id == new && one.peer.is_none()));
+    assert!(stores.iter().any(|it| it.id == new && it.peer.is_none()));
 }
 
 #[test]
 fn missing_leader_is_traced_to_crash_and_campaign() {
     let (mut sim, leader) = cluster_with_leader(3);
-    let others = all(&sim).into_iter().filter(|one| *one != leader);
+    let others = store_ids(&sim).into_iter().filter(|it| *it != leader);
     let others: Vec<StoreId> = others.collect();
     for store in [others[0], others[1], leader] {
         crash(&mut sim, store);
     }
     sim.run_ms(3_000);
-    let words = words(&why(&mut sim, WhyTopic::NoLeader));
-    assert_eq!(words[..2], [(Some(leader), "leads"), (None, "you")]);
-    assert_eq!(words[2].1, "asks");
+    let steps = labels(&why(&mut sim, WhyTopic::NoLeader));
+    assert_eq!(steps[..2], [(Some(leader), "leads"), (None, "you")]);
+    assert_eq!(steps[2].1, "campaigns");
 }
 
 #[test]
 fn paused_store_is_traced_to_user_action() {
     let (mut sim, leader) = cluster_with_leader(4);
-    let other = all(&sim).into_iter().find(|one| *one != leader);
-    let store = other.expect("there are five");
+    let other = store_ids(&sim).into_iter().find(|it| *it != leader);
+    let store = other.expect("no follower");
     act(&mut sim, Action::Pause { store });
     sim.run_ms(100);
-    let told = words(&why(&mut sim, WhyTopic::Role(store)));
-    assert_eq!(told, [(None, "you")]);
+    let steps = labels(&why(&mut sim, WhyTopic::Role(store)));
+    assert_eq!(steps, [(None, "you")]);
     act(&mut sim, Action::Resume { store });
     sim.run_ms(100);
-    let told = words(&why(&mut sim, WhyTopic::Role(store)));
-    assert!(told.contains(&(Some(leader), "leads")), "{told:?}");
+    let steps = labels(&why(&mut sim, WhyTopic::Role(store)));
+    assert!(steps.contains(&(Some(leader), "leads")), "{steps:?}");
 }
 
 #[test]
@@ -317,9 +321,12 @@ fn new_leader_is_traced_to_clogged_links() {
     let (mut sim, first) = cluster_with_leader(2);
     let plan = LinkPlan {
         clogged: true,
-        ..LinkPlan::of(&frame(&mut sim).settings)
+        ..LinkPlan::from_settings(&frame(&mut sim).settings)
     };
-    let others: Vec<StoreId> = all(&sim).into_iter().filter(|one| *one != first).collect();
+    let others: Vec<StoreId> = store_ids(&sim)
+        .into_iter()
+        .filter(|it| *it != first)
+        .collect();
     for to in &others {
         let (from, to) = (first, *to);
         let plan = Some(plan);
@@ -327,11 +334,11 @@ fn new_leader_is_traced_to_clogged_links() {
     }
     let second = wait_for_leader(&mut sim, &[first]);
     let chain = why(&mut sim, WhyTopic::Role(second));
-    let clogged = |link: &Happening| match link {
-        Happening::Act { action, .. } => {
+    let clogged = |link: &TimelineItem| match link {
+        TimelineItem::Act { action, .. } => {
             matches!(action, Action::Link { from, .. } if *from == first)
         }
-        Happening::Fact(_) => false,
+        TimelineItem::Fact(_) => false,
     };
     assert!(chain.iter().any(clogged), "{chain:?}");
     let cut = why(&mut sim, WhyTopic::Cut(first));
@@ -353,7 +360,7 @@ fn planned_crash_explains_downtime_and_new_leader() {
     let leader = wait_for_leader(&mut sim, &[store]);
     let crashed = (Some(store), "crashed");
     let down = why(&mut sim, WhyTopic::Role(store));
-    assert_eq!(words(&down), [(None, "you"), crashed]);
+    assert_eq!(labels(&down), [(None, "you"), crashed]);
     let leads = why(&mut sim, WhyTopic::Role(leader));
-    assert_eq!(words(&leads[..1]), [crashed]);
+    assert_eq!(labels(&leads[..1]), [crashed]);
 }

@@ -1,6 +1,6 @@
 //! Tests of user-started workloads.
 
-use cluster::HistoryJudge;
+use cluster::HistoryChecker;
 use types::{
     action::{Action, Misuse},
     frame::FactFrame,
@@ -57,10 +57,13 @@ fn history_stays_decidable_after_quorum_loss() {
     crash(&mut sim, leader);
     act(&mut sim, Action::Heal);
     sim.run_ms(10_000);
-    let mut judge = HistoryJudge::new(true);
+    let mut checker = HistoryChecker::new(true);
     let history = sim.conductor_mut().take_history();
-    history.events.iter().for_each(|event| judge.take(event));
-    assert_eq!(judge.check().verdict, HistoryVerdict::Linearizable);
+    history
+        .events
+        .iter()
+        .for_each(|event| checker.observe(event));
+    assert_eq!(checker.check().verdict, HistoryVerdict::Linearizable);
     assert!(frame(&mut sim).load.done > 400);
 }
 
@@ -72,12 +75,12 @@ fn frame_keeps_election_facts_when_truncated() {
     crash(&mut sim, leader);
     sim.run_ms(10_000);
     let frame = frame(&mut sim);
-    let leads = |told: &FactFrame| match told.fact.body {
+    let leads = |report: &FactFrame| match report.fact.body {
         FactBody::Raft(RaftFact::RoleChanged { role, .. }) => role == Role::Leader,
         _ => false,
     };
     assert!(frame.facts_skipped > 1_000 && frame.facts.iter().any(leads));
-    assert!(frame.facts.is_sorted_by_key(|told| told.at));
+    assert!(frame.facts.is_sorted_by_key(|report| report.at));
 }
 
 #[test]

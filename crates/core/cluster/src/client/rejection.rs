@@ -34,10 +34,10 @@ impl Client {
     /// | finished | any | unchanged |
     ///
     /// *Undetermined* covers `Undetermined` and `SessionAhead`: the command may have taken effect.
-    pub(super) fn refused(
+    pub(super) fn on_rejection(
         &mut self,
         id: OperationId,
-        refusal: Rejection,
+        rejection: Rejection,
         ctx: &mut ClientContext<'_>,
     ) {
         let Some(operation) = self.operations.get_mut(&id) else {
@@ -45,27 +45,27 @@ impl Client {
         };
         let at = ctx.now;
         // Only a session resends an operation while an earlier attempt is unanswered.
-        let is_sent = self.unanswered.values().any(|open| *open == id);
+        let has_pending_attempt = self.unanswered.values().any(|open| *open == id);
         let is_undetermined = matches!(
-            refusal,
+            rejection,
             Rejection::Error(ReplyError::Undetermined { .. } | ReplyError::SessionAhead { .. })
         );
         operation.is_undetermined |= is_undetermined;
-        let may_take_effect = is_sent || operation.is_undetermined;
-        let is_final = is_final(&operation.frame.command, &refusal);
-        match (&operation.frame.state, refusal) {
+        let may_take_effect = has_pending_attempt || operation.is_undetermined;
+        let is_final = is_final(&operation.frame.command, &rejection);
+        match (&operation.frame.state, rejection) {
             (OperationState::Open, _) if is_undetermined && has_session(ctx) => {
                 self.send(id, ctx);
             }
             (OperationState::Open, _) if is_undetermined => {
-                self.settle(id, OperationState::Unknown { since: at }, ctx);
+                self.finish(id, OperationState::Unknown { since: at }, ctx);
             }
             (OperationState::Unknown { .. }, _) if may_take_effect => {}
             (OperationState::Unknown { .. }, Rejection::Error(error)) => {
-                self.settle(id, OperationState::Failed { at, error }, ctx);
+                self.finish(id, OperationState::Failed { at, error }, ctx);
             }
             (OperationState::Unknown { .. }, Rejection::ConnectionRefused) => {
-                self.settle(id, OperationState::NeverSent { at }, ctx);
+                self.finish(id, OperationState::NeverSent { at }, ctx);
             }
             // The user chose the store, so leave any retry to them. Later writes may have changed
             // the key.
@@ -75,7 +75,7 @@ impl Client {
                     error @ (ReplyError::NotLeader { .. } | ReplyError::StaleCommand { .. }),
                 ),
             ) if operation.frame.via.is_some() && !may_take_effect => {
-                self.settle(id, OperationState::Failed { at, error }, ctx);
+                self.finish(id, OperationState::Failed { at, error }, ctx);
             }
             (OperationState::Open, Rejection::Error(error)) if is_final => {
                 let state = if may_take_effect {
@@ -83,58 +83,63 @@ impl Client {
                 } else {
                     OperationState::Failed { at, error }
                 };
-                self.settle(id, state, ctx);
+                self.finish(id, state, ctx);
             }
-            (OperationState::Open, refusal) => self.try_again(id, &refusal, ctx),
+            (OperationState::Open, rejection) => self.schedule_retry(id, &rejection, ctx),
             _ => {}
         }
     }
 
     /// Retries an operation: immediately if the rejection named another leader or newer regions,
     /// and after a backoff otherwise.
-    fn try_again(&mut self, id: OperationId, refusal: &Rejection, ctx: &mut ClientContext<'_>) {
-        let is_refused = !self.unanswered.values().any(|open| *open == id);
+    fn schedule_retry(
+        &mut self,
+        id: OperationId,
+        rejection: &Rejection,
+        ctx: &mut ClientContext<'_>,
+    ) {
+        let is_fully_rejected = !self.unanswered.values().any(|open| *open == id);
         let operation = self.operations.get_mut(&id);
-        let operation = operation.expect("an open operation is kept");
-        operation.refusals += 1;
-        if let Rejection::Error(ReplyError::EpochNotMatch { .. }) = refusal {
-            let known = self.routes.find(operation.command().key());
-            let is_newer = known.is_some_and(|known| known.region.epoch != operation.epoch);
+        let operation = operation.expect("open operation is tracked");
+        operation.rejections += 1;
+        if let Rejection::Error(ReplyError::EpochNotMatch { .. }) = rejection {
+            let cached = self.routes.find(operation.command().key());
+            let is_newer = cached.is_some_and(|cached| cached.region.epoch != operation.epoch);
             // A newer epoch is progress, so it does not count toward the next search.
-            operation.refusals_at_search += u32::from(is_newer);
+            operation.rejections_at_search += u32::from(is_newer);
         }
         // No earlier attempt can still take effect, so start a fresh deadline.
-        if is_refused && std::mem::take(&mut operation.is_overdue) {
+        if is_fully_rejected && std::mem::take(&mut operation.is_overdue) {
             self.reset_deadline(id, ctx);
         }
         let operation = &self.operations[&id];
-        let is_sent_at_once = match refusal {
+        let retry_now = match rejection {
             Rejection::Error(ReplyError::NotLeader { leader, .. }) => {
-                let known = self.routes.leader(operation.region);
-                let is_named = leader.is_some_and(|peer| known == Some(peer.store));
-                is_named && operation.refusals <= IMMEDIATE_HINT_RETRIES
+                let cached = self.routes.leader(operation.region);
+                let has_hint = leader.is_some_and(|peer| cached == Some(peer.store));
+                has_hint && operation.rejections <= IMMEDIATE_HINT_RETRIES
             }
             // The store just reported its current regions. If the route did not change, the store
             // is stale, so back off.
             Rejection::Error(ReplyError::EpochNotMatch { .. }) => {
-                let known = self.routes.find(operation.command().key());
-                let asked = (operation.region, operation.epoch);
-                known.is_none_or(|known| (known.region.id, known.region.epoch) != asked)
+                let cached = self.routes.find(operation.command().key());
+                let attempted = (operation.region, operation.epoch);
+                cached.is_none_or(|cached| (cached.region.id, cached.region.epoch) != attempted)
             }
             _ => false,
         };
-        if is_sent_at_once {
+        if retry_now {
             self.send(id, ctx);
             return;
         }
-        let pause = operation.backoff_ms();
-        self.send_after(id, pause, ctx);
+        let backoff_ms = operation.backoff_ms();
+        self.send_after(id, backoff_ms, ctx);
     }
 }
 
 /// Whether the command itself caused the rejection, in which case every store would reject it.
-const fn is_final(command: &Command, refusal: &Rejection) -> bool {
-    match refusal {
+const fn is_final(command: &Command, rejection: &Rejection) -> bool {
+    match rejection {
         Rejection::Error(ReplyError::ValueTooLong { .. }) => true,
         // The region was looked up by the batch's first key, so another key must be out of range.
         Rejection::Error(ReplyError::KeyNotInRegion { .. }) => {

@@ -46,76 +46,76 @@ impl Route {
     /// Inherits the target store from `before`, an older overlapping region, if that store has a
     /// peer of this region. The cached leader is kept only if the region ID is the same.
     fn inherit(&mut self, before: &Self) {
-        let stays = |store: &StoreId| self.region.peer_on(*store).is_some();
-        let leader = before.leader.filter(stays);
-        let asked = Some(before.store()).filter(stays);
+        let has_peer = |store: &StoreId| self.region.peer_on(*store).is_some();
+        let leader = before.leader.filter(has_peer);
+        let target = Some(before.store()).filter(has_peer);
         if before.region.id == self.region.id {
             self.leader = leader;
             self.timed_out = before.timed_out;
         }
-        self.next_store = asked.unwrap_or(self.next_store);
+        self.next_store = target.unwrap_or(self.next_store);
     }
 }
 
 /// Whether `region` is older than the overlapping region `other`. A split gives both halves a
 /// higher `version` than the parent, but `conf_ver` is per region and is comparable only within
 /// one. PD uses the same comparison.
-fn is_behind(region: &Region, other: &Region) -> bool {
-    let (epoch, known) = (region.epoch, other.epoch);
-    epoch.version < known.version || region.id == other.id && epoch.conf_ver < known.conf_ver
+fn is_older(region: &Region, other: &Region) -> bool {
+    let (epoch, cached) = (region.epoch, other.epoch);
+    epoch.version < cached.version || region.id == other.id && epoch.conf_ver < cached.conf_ver
 }
 
 impl Routes {
     /// Creates a cache that contains only `region`.
-    pub(crate) fn of(region: Region) -> Self {
+    pub(crate) fn with_region(region: Region) -> Self {
         let mut routes = Self::default();
-        routes.learn(region);
+        routes.update(region);
         routes
     }
 
     /// The region that holds `key`.
     pub(crate) fn find(&self, key: &Bytes) -> Option<&Route> {
         let up_to = (Bound::Unbounded, Bound::Included(key));
-        let (_, known) = self.by_start.range::<Bytes, _>(up_to).next_back()?;
-        known.region.contains(key).then_some(known)
+        let (_, cached) = self.by_start.range::<Bytes, _>(up_to).next_back()?;
+        cached.region.contains(key).then_some(cached)
     }
 
     /// Caches a region reported by a store or the scheduler, evicting all regions that it overlaps.
     /// Returns `false` and changes nothing if any of them is newer. The cached leader is kept as
     /// long as it is still a member.
-    pub(crate) fn learn(&mut self, region: Region) -> bool {
+    pub(crate) fn update(&mut self, region: Region) -> bool {
         if !self.is_current(&region) {
             return false;
         }
-        let overlaps = |known: &&Route| overlap(&known.region, &region);
+        let overlaps = |cached: &&Route| regions_overlap(&cached.region, &region);
         let old = self.by_start.values().filter(overlaps);
-        let old: Vec<Bytes> = old.map(|known| known.region.start.clone()).collect();
-        let mut known = Route::new(region);
+        let old: Vec<Bytes> = old.map(|cached| cached.region.start.clone()).collect();
+        let mut cached = Route::new(region);
         for start in old {
             if let Some(before) = self.by_start.remove(&start) {
-                known.inherit(&before);
+                cached.inherit(&before);
             }
         }
-        self.by_start.insert(known.region.start.clone(), known);
+        self.by_start.insert(cached.region.start.clone(), cached);
         true
     }
 
-    /// Caches the regions in an `EpochNotMatch` error, which `from` sent as the leader of `asked`.
-    /// If the reported region is stale, `from` was deposed or is lagging, so the client moves on to
-    /// the next store.
+    /// Caches the regions in an `EpochNotMatch` error, which `from` sent as the leader of
+    /// `requested`. If the reported region is stale, `from` was deposed or is lagging, so the
+    /// client moves on to the next store.
     pub(crate) fn on_epoch_not_match(
         &mut self,
-        asked: RegionId,
+        requested: RegionId,
         from: StoreId,
         current: &[Region],
     ) {
         for region in current {
-            let is_taken = self.learn(region.clone());
-            if region.id == asked && !is_taken {
-                self.try_next_store(asked, from);
-            } else if region.id == asked {
-                self.set_leader(asked, from);
-            } else if is_taken && region.peer_on(from).is_some() {
+            let is_accepted = self.update(region.clone());
+            if region.id == requested && !is_accepted {
+                self.try_next_store(requested, from);
+            } else if region.id == requested {
+                self.set_leader(requested, from);
+            } else if is_accepted && region.peer_on(from).is_some() {
                 // After a split, the old leader's store usually leads both regions.
                 self.set_leader_if_unknown(region.id, from);
             }
@@ -124,66 +124,67 @@ impl Routes {
 
     /// Whether no cached region that overlaps `region` is newer.
     pub(crate) fn is_current(&self, region: &Region) -> bool {
-        let is_newer =
-            |known: &Route| overlap(&known.region, region) && is_behind(region, &known.region);
+        let is_newer = |cached: &Route| {
+            regions_overlap(&cached.region, region) && is_older(region, &cached.region)
+        };
         !self.by_start.values().any(is_newer)
     }
 
     /// Records that a request to `store` timed out.
     pub(crate) fn on_timeout(&mut self, region: RegionId, store: StoreId) {
         self.try_next_store(region, store);
-        if let Some(known) = self.get_mut(region) {
-            known.timed_out = Some(store);
+        if let Some(cached) = self.get_mut(region) {
+            cached.timed_out = Some(store);
         }
     }
 
     /// Records `store` as the leader after it executed a request.
     pub(crate) fn on_success(&mut self, region: RegionId, store: StoreId) {
-        if let Some(known) = self.get_mut(region) {
-            (known.leader, known.timed_out) = (Some(store), None);
+        if let Some(cached) = self.get_mut(region) {
+            (cached.leader, cached.timed_out) = (Some(store), None);
         }
     }
 
     pub(crate) fn set_leader(&mut self, region: RegionId, leader: StoreId) {
-        if let Some(known) = self.get_mut(region) {
-            known.leader = Some(leader);
+        if let Some(cached) = self.get_mut(region) {
+            cached.leader = Some(leader);
         }
     }
 
     pub(crate) fn set_leader_if_unknown(&mut self, region: RegionId, leader: StoreId) {
-        if let Some(known) = self.get_mut(region) {
-            known.leader = known.leader.or(Some(leader));
+        if let Some(cached) = self.get_mut(region) {
+            cached.leader = cached.leader.or(Some(leader));
         }
     }
 
     /// Selects the store after `store` for the next attempt, unless another leader is known.
     pub(crate) fn try_next_store(&mut self, region: RegionId, store: StoreId) {
-        let Some(known) = self.get_mut(region) else {
+        let Some(cached) = self.get_mut(region) else {
             return;
         };
-        if known.leader.is_none_or(|leader| leader == store) {
-            known.leader = None;
+        if cached.leader.is_none_or(|leader| leader == store) {
+            cached.leader = None;
             let stores: SortedSet<StoreId> =
-                known.region.peers.iter().map(|peer| peer.store).collect();
+                cached.region.peers.iter().map(|peer| peer.store).collect();
             let later = stores.iter().copied().find(|other| *other > store);
-            known.next_store = later.or(stores.first().copied()).unwrap_or(store);
+            cached.next_store = later.or(stores.first().copied()).unwrap_or(store);
         }
     }
 
     pub(crate) fn leader(&self, region: RegionId) -> Option<StoreId> {
         let mut all = self.by_start.values();
-        all.find(|known| known.region.id == region)?.leader
+        all.find(|cached| cached.region.id == region)?.leader
     }
 
     fn get_mut(&mut self, region: RegionId) -> Option<&mut Route> {
         let mut all = self.by_start.values_mut();
-        all.find(|known| known.region.id == region)
+        all.find(|cached| cached.region.id == region)
     }
 }
 
-fn overlap(one: &Region, other: &Region) -> bool {
+fn regions_overlap(a: &Region, b: &Region) -> bool {
     let ends_after = |region: &Region, key: &Bytes| region.end.is_empty() || region.end > *key;
-    ends_after(one, &other.start) && ends_after(other, &one.start)
+    ends_after(a, &b.start) && ends_after(b, &a.start)
 }
 
 #[cfg(test)]
@@ -212,35 +213,38 @@ mod tests {
         }
     }
 
-    fn found(routes: &Routes, key: &'static str) -> Option<u64> {
-        let known = routes.find(&Bytes::from_static(key.as_bytes()))?;
-        Some(known.region.id.get())
+    fn region_id_for(routes: &Routes, key: &'static str) -> Option<u64> {
+        let cached = routes.find(&Bytes::from_static(key.as_bytes()))?;
+        Some(cached.region.id.get())
     }
 
     #[test]
     fn split_region_is_cached_despite_lower_conf_ver() {
         let mut whole = region(1, "", "", 4);
         whole.epoch.conf_ver = 5;
-        let mut routes = Routes::of(whole);
-        assert!(routes.learn(region(2, "m", "", 7)));
-        assert_eq!(found(&routes, "x"), Some(2));
+        let mut routes = Routes::with_region(whole);
+        assert!(routes.update(region(2, "m", "", 7)));
+        assert_eq!(region_id_for(&routes, "x"), Some(2));
         let mut past = region(2, "m", "", 7);
         past.epoch.conf_ver = 0;
-        assert!(!routes.learn(past));
+        assert!(!routes.update(past));
     }
 
     #[test]
     fn split_regions_replace_parent() {
-        let mut routes = Routes::of(region(1, "", "", 1));
+        let mut routes = Routes::with_region(region(1, "", "", 1));
         routes.set_leader(RegionId::new(1), StoreId::new(2));
-        routes.learn(region(1, "", "m", 2));
-        assert_eq!((found(&routes, "a"), found(&routes, "x")), (Some(1), None));
-        routes.learn(region(2, "m", "", 2));
-        assert_eq!(found(&routes, "x"), Some(2));
+        routes.update(region(1, "", "m", 2));
+        assert_eq!(
+            (region_id_for(&routes, "a"), region_id_for(&routes, "x")),
+            (Some(1), None)
+        );
+        routes.update(region(2, "m", "", 2));
+        assert_eq!(region_id_for(&routes, "x"), Some(2));
         assert_eq!(routes.leader(RegionId::new(1)), Some(StoreId::new(2)));
         // A stale report of the parent region is ignored.
-        routes.learn(region(1, "", "", 1));
-        assert_eq!(found(&routes, "x"), Some(2));
+        routes.update(region(1, "", "", 1));
+        assert_eq!(region_id_for(&routes, "x"), Some(2));
     }
 
     #[test]
@@ -258,15 +262,15 @@ mod tests {
         let newest = [("a", 1, 3), ("d", 4, 3), ("n", 2, 3), ("x", 3, 3)];
         for first in 0..reported.len() {
             for step in 1..reported.len() {
-                let mut routes = Routes::of(reported[first].clone());
+                let mut routes = Routes::with_region(reported[first].clone());
                 // There are 7 regions, and 7 is prime, so every stride visits all of them.
                 for nth in 0..reported.len() {
-                    routes.learn(reported[(first + nth * step) % reported.len()].clone());
+                    routes.update(reported[(first + nth * step) % reported.len()].clone());
                 }
                 for (key, id, version) in newest {
-                    let known = routes.find(&Bytes::from_static(key.as_bytes()));
-                    let known = known.map(|known| &known.region);
-                    let found = known.map(|region| (region.id.get(), region.epoch.version));
+                    let cached = routes.find(&Bytes::from_static(key.as_bytes()));
+                    let cached = cached.map(|cached| &cached.region);
+                    let found = cached.map(|region| (region.id.get(), region.epoch.version));
                     assert_eq!(found, Some((id, version)), "{key}, from {first} by {step}");
                 }
             }
@@ -277,38 +281,38 @@ mod tests {
     fn epoch_not_match_targets_sender_unless_stale() {
         let id = RegionId::new(1);
         let parts = [region(1, "", "m", 2), region(2, "m", "", 2)];
-        let mut routes = Routes::of(region(1, "", "", 1));
-        let asked = |routes: &Routes| {
+        let mut routes = Routes::with_region(region(1, "", "", 1));
+        let targets = |routes: &Routes| {
             ["a", "x"].map(|key| {
-                let known = routes.find(&Bytes::from_static(key.as_bytes()));
-                known.expect("every key has a place").store().get()
+                let cached = routes.find(&Bytes::from_static(key.as_bytes()));
+                cached.expect("key should have a route").store().get()
             })
         };
         routes.on_epoch_not_match(id, StoreId::new(2), &parts);
-        assert_eq!(asked(&routes), [2, 2]);
+        assert_eq!(targets(&routes), [2, 2]);
         routes.on_epoch_not_match(id, StoreId::new(2), &[region(1, "", "", 1)]);
-        assert_eq!(asked(&routes), [3, 2]);
+        assert_eq!(targets(&routes), [3, 2]);
         // A stale store other than the cached leader does not evict the leader.
         routes.set_leader(id, StoreId::new(3));
         routes.on_epoch_not_match(id, StoreId::new(1), &[region(1, "", "", 1)]);
-        assert_eq!(asked(&routes), [3, 2]);
+        assert_eq!(targets(&routes), [3, 2]);
     }
 
     #[test]
     fn updated_region_keeps_target_store() {
-        let mut routes = Routes::of(region(1, "", "", 1));
+        let mut routes = Routes::with_region(region(1, "", "", 1));
         routes.try_next_store(RegionId::new(1), StoreId::new(1));
-        routes.learn(region(1, "", "m", 2));
-        let known = routes.find(&Bytes::from_static(b"a"));
-        assert_eq!(known.map(|known| known.store().get()), Some(2));
+        routes.update(region(1, "", "m", 2));
+        let cached = routes.find(&Bytes::from_static(b"a"));
+        assert_eq!(cached.map(|cached| cached.store().get()), Some(2));
     }
 
     #[test]
     fn stores_are_tried_round_robin() {
-        let mut routes = Routes::of(region(1, "", "", 1));
+        let mut routes = Routes::with_region(region(1, "", "", 1));
         let id = RegionId::new(1);
         let key = Bytes::from_static(b"k");
-        let store = |routes: &Routes| routes.find(&key).map(|known| known.store().get());
+        let store = |routes: &Routes| routes.find(&key).map(|cached| cached.store().get());
         for expected in [1, 2, 3, 1] {
             assert_eq!(store(&routes), Some(expected));
             routes.try_next_store(id, StoreId::new(expected));

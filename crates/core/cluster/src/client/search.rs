@@ -18,7 +18,7 @@ use types::{
 };
 
 use super::{
-    BACKOFF_MAX_MS, Client, ClientContext,
+    Client, ClientContext, MAX_BACKOFF_MS,
     routes::{Route, Routes},
 };
 use crate::{
@@ -30,35 +30,37 @@ use crate::{
 #[derive(Debug, Clone, Default, Serialize)]
 pub(super) struct LeaderSearch {
     /// The unanswered probes.
-    open: SortedSet<RequestId>,
+    pending: SortedSet<RequestId>,
     /// The leader that each store reported, or `None` if it has no known leader.
-    named: SortedMap<StoreId, Option<StoreId>>,
+    reported_leaders: SortedMap<StoreId, Option<StoreId>>,
     /// The stores that claim to lead, and their version of the key's region.
     claims: SortedMap<StoreId, Region>,
 }
 
 impl LeaderSearch {
     pub(super) fn has_started(&self) -> bool {
-        !self.open.is_empty() || !self.named.is_empty()
+        !self.pending.is_empty() || !self.reported_leaders.is_empty()
     }
 
     /// The number of stores that report `leader` as the leader.
-    fn supporters(&self, leader: StoreId) -> usize {
-        let named = self.named.values();
-        named.filter(|named| **named == Some(leader)).count()
+    fn supporter_count(&self, leader: StoreId) -> usize {
+        let reported_leaders = self.reported_leaders.values();
+        reported_leaders
+            .filter(|reported_leaders| **reported_leaders == Some(leader))
+            .count()
     }
 
     /// The most credible claim. A newer region beats an older one, then more supporters beat fewer.
     /// For example, S1 was partitioned and S2 is the new leader: S1 names S1, but S2 and S3 name
     /// S2.
-    fn best(&self, routes: &Routes, route: Option<&Route>) -> Option<(StoreId, &Region)> {
+    fn best_claim(&self, routes: &Routes, route: Option<&Route>) -> Option<(StoreId, &Region)> {
         let timed_out = route.and_then(|route| route.timed_out);
         let claims = self.claims.iter().map(|(store, region)| (*store, region));
         claims.max_by_key(|&(store, region)| {
             let has_responded = timed_out != Some(store);
             (
                 routes.is_current(region),
-                self.supporters(store),
+                self.supporter_count(store),
                 has_responded,
             )
         })
@@ -69,22 +71,22 @@ impl LeaderSearch {
     fn is_decided(&self, routes: &Routes, route: Option<&Route>) -> bool {
         let has_majority = |(store, region): (StoreId, &Region)| {
             routes.is_current(region)
-                && self.supporters(store) > region.peers.len() / 2
+                && self.supporter_count(store) > region.peers.len() / 2
                 && route.is_none_or(|route| route.timed_out != Some(store))
         };
-        self.open.is_empty() || self.best(routes, route).is_some_and(has_majority)
+        self.pending.is_empty() || self.best_claim(routes, route).is_some_and(has_majority)
     }
 }
 
 /// Whether `store` replied within the last election timeout, which is too recent for another leader
 /// to have been elected.
-pub(super) fn answered_recently(
-    answered_at: &SortedMap<StoreId, VirtualTime>,
+pub(super) fn replied_recently(
+    last_reply_at: &SortedMap<StoreId, VirtualTime>,
     store: StoreId,
     ctx: &ClientContext<'_>,
 ) -> bool {
     let timeout = ctx.settings.election_ticks * ctx.settings.tick_ms * US_PER_MS;
-    let last = answered_at.get(&store);
+    let last = last_reply_at.get(&store);
     last.is_some_and(|last| ctx.now.since(*last) < timeout)
 }
 
@@ -101,7 +103,7 @@ pub(super) const fn may_have_moved(error: &ReplyError) -> bool {
 impl Client {
     /// Clears the route cache and all store liveness data, as if the client had just started.
     pub(crate) fn clear_routes(&mut self) {
-        (self.routes, self.answered_at) = (Routes::default(), SortedMap::new());
+        (self.routes, self.last_reply_at) = (Routes::default(), SortedMap::new());
     }
 
     /// Asks every store for the leader of an operation's key.
@@ -110,7 +112,7 @@ impl Client {
             return;
         };
         operation.search = LeaderSearch::default();
-        operation.refusals_at_search = operation.refusals;
+        operation.rejections_at_search = operation.rejections;
         let stores = ctx.stores.keys().copied();
         for store in stores.filter(|store| *store != StoreId::SCHEDULER) {
             self.requests += 1;
@@ -124,13 +126,13 @@ impl Client {
                 command: Command::get(operation.command().key().clone()),
                 session: None,
             };
-            operation.search.open.insert(request.id);
+            operation.search.pending.insert(request.id);
             let due = after_ms(ctx.now, draw_client_latency(ctx.settings, ctx.rng));
             let request = Box::new(request);
             ctx.queue.push(due, Event::Request { store, request });
         }
-        let both_ways = 2 * ctx.settings.latency_ms_max;
-        self.send_after(id, both_ways + BACKOFF_MAX_MS, ctx);
+        let round_trip_ms = 2 * ctx.settings.latency_ms_max;
+        self.send_after(id, round_trip_ms + MAX_BACKOFF_MS, ctx);
     }
 
     /// Handles a store's response to a [probe](Request::is_probe).
@@ -143,7 +145,7 @@ impl Client {
         let leader = match &reply.result {
             Err(ReplyError::NotLeader { leader, .. }) => leader.map(|peer| peer.store),
             Err(ReplyError::EpochNotMatch { current }) => {
-                let operation = self.operation_of(reply.id);
+                let operation = self.operation_for_probe(reply.id);
                 let operation = operation.and_then(|id| self.operations.get_mut(&id));
                 if let Some((operation, region)) = operation.zip(current.first()) {
                     self.routes.on_epoch_not_match(region.id, from, current);
@@ -157,10 +159,10 @@ impl Client {
     }
 
     /// Finds the operation that is waiting for the response to a probe.
-    fn operation_of(&self, question: RequestId) -> Option<OperationId> {
+    fn operation_for_probe(&self, probe: RequestId) -> Option<OperationId> {
         let mut all = self.operations.iter();
-        let asks = |operation: &super::Operation| operation.search.open.contains(&question);
-        let (id, _) = all.find(|(_, operation)| asks(operation))?;
+        let sent_probe = |operation: &super::Operation| operation.search.pending.contains(&probe);
+        let (id, _) = all.find(|(_, operation)| sent_probe(operation))?;
         Some(*id)
     }
 
@@ -169,18 +171,18 @@ impl Client {
     pub(super) fn on_leader_reported(
         &mut self,
         from: StoreId,
-        question: RequestId,
+        probe: RequestId,
         leader: Option<StoreId>,
         ctx: &mut ClientContext<'_>,
     ) {
-        let Some(id) = self.operation_of(question) else {
+        let Some(id) = self.operation_for_probe(probe) else {
             return;
         };
-        let Some(operation) = self.operations.get_mut(&id).filter(|one| one.is_open()) else {
+        let Some(operation) = self.operations.get_mut(&id).filter(|open| open.is_open()) else {
             return;
         };
-        operation.search.open.remove(&question);
-        operation.search.named.insert(from, leader);
+        operation.search.pending.remove(&probe);
+        operation.search.reported_leaders.insert(from, leader);
         let route = self.routes.find(operation.command().key());
         if !operation.search.is_decided(&self.routes, route) {
             return;
@@ -188,9 +190,9 @@ impl Client {
         if !operation.search.claims.is_empty() {
             self.retry(id, ctx);
         } else {
-            operation.refusals += 1;
-            let pause = operation.backoff_ms();
-            self.send_after(id, pause, ctx);
+            operation.rejections += 1;
+            let backoff_ms = operation.backoff_ms();
+            self.send_after(id, backoff_ms, ctx);
         }
     }
 
@@ -206,13 +208,15 @@ impl Client {
         }
         let key = operation.command().key().clone();
         let route = self.routes.find(&key);
-        if let Some((leader, region)) = search.best(&self.routes, route) {
+        if let Some((leader, region)) = search.best_claim(&self.routes, route) {
             self.routes.set_leader(region.id, leader);
             // The search may have waited longer than an election timeout for unresponsive stores.
-            self.answered_at.insert(leader, ctx.now);
-        } else if let Some((region, believed)) = route.map(|it| (it.region.id, it.store())) {
-            self.routes.try_next_store(region, believed);
-            self.find_route(key, ctx);
+            self.last_reply_at.insert(leader, ctx.now);
+        } else if let Some((region, assumed_leader)) =
+            route.map(|route| (route.region.id, route.store()))
+        {
+            self.routes.try_next_store(region, assumed_leader);
+            self.query_scheduler(key, ctx);
         }
     }
 }

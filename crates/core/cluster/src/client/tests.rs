@@ -7,7 +7,7 @@ use types::{
 };
 
 use super::*;
-use crate::slot::SlotLife;
+use crate::slot::ProcessState;
 
 fn peer(id: u64) -> PeerMeta {
     PeerMeta {
@@ -18,11 +18,11 @@ fn peer(id: u64) -> PeerMeta {
 
 fn slot(id: u64) -> (StoreId, Slot) {
     let id = StoreId::new(id);
-    (id, Slot::new(id, Incarnation::ZERO, SlotLife::Up))
+    (id, Slot::new(id, Incarnation::ZERO, ProcessState::Up))
 }
 
 /// A standalone client whose requests are answered by the test.
-struct Bench {
+struct Fixture {
     client: Client,
     now: VirtualTime,
     settings: Settings,
@@ -33,7 +33,7 @@ struct Bench {
     looked_up: Vec<Bytes>,
 }
 
-impl Bench {
+impl Fixture {
     fn new() -> Self {
         let region = Region {
             id: RegionId::new(1),
@@ -46,7 +46,7 @@ impl Bench {
         // Mark every store as recently responsive. With the very long election timeout, the client
         // never needs a leader search.
         let now = VirtualTime::ZERO;
-        client.answered_at = (1..=3).map(|id| (StoreId::new(id), now)).collect();
+        client.last_reply_at = (1..=3).map(|id| (StoreId::new(id), now)).collect();
         Self {
             client,
             now: VirtualTime::ZERO,
@@ -62,7 +62,7 @@ impl Bench {
         }
     }
 
-    fn with<T>(&mut self, call: impl FnOnce(&mut Client, &mut ClientContext<'_>) -> T) -> T {
+    fn with_client<T>(&mut self, call: impl FnOnce(&mut Client, &mut ClientContext<'_>) -> T) -> T {
         let mut ctx = ClientContext {
             now: self.now,
             segment: 1,
@@ -94,7 +94,7 @@ impl Bench {
 
     fn submit(&mut self, command: Command, via: Option<u64>) -> OperationId {
         let via = via.map(StoreId::new);
-        self.with(|client, ctx| client.submit(command, via, ctx))
+        self.with_client(|client, ctx| client.submit(command, via, ctx))
     }
 
     /// Runs the client's events until its next request arrives at a store. Returns `None` if the
@@ -105,20 +105,20 @@ impl Bench {
             match self.queue.remove(key)? {
                 Event::Request { store, request } => return Some((store, request.id)),
                 Event::Retry { operation, .. } => {
-                    self.with(|client, ctx| client.retry(operation, ctx));
+                    self.with_client(|client, ctx| client.retry(operation, ctx));
                 }
                 Event::Deadline { operation, .. } => {
-                    self.with(|client, ctx| client.deadline(operation, ctx));
+                    self.with_client(|client, ctx| client.on_deadline(operation, ctx));
                 }
                 Event::FindRoute { request } => self.looked_up.push(request.key),
-                other => panic!("a client does not schedule {other:?}"),
+                other => panic!("unexpected client event: {other:?}"),
             }
         }
         None
     }
 
-    fn answer(&mut self, from: StoreId, id: RequestId, result: Result<CommandResult, ReplyError>) {
-        self.with(|client, ctx| client.reply(from, Reply { id, result }, ctx));
+    fn reply(&mut self, from: StoreId, id: RequestId, result: Result<CommandResult, ReplyError>) {
+        self.with_client(|client, ctx| client.on_reply(from, Reply { id, result }, ctx));
     }
 
     fn state(&self, id: OperationId) -> OperationState {
@@ -135,214 +135,214 @@ fn not_leader(leader: Option<u64>) -> ReplyError {
 
 #[test]
 fn follows_leader_hint_with_new_request_id() {
-    let mut bench = Bench::new();
-    let id = bench.put(None);
-    let (first, request) = bench.next_request().expect("sent");
+    let mut fixture = Fixture::new();
+    let id = fixture.put(None);
+    let (first, request) = fixture.next_request().expect("no request");
     assert_eq!(first, StoreId::new(1));
-    bench.answer(first, request, Err(not_leader(Some(3))));
-    let (second, again) = bench.next_request().expect("sent again");
+    fixture.reply(first, request, Err(not_leader(Some(3))));
+    let (second, retry) = fixture.next_request().expect("no retry");
     assert_eq!(second, StoreId::new(3));
-    assert_ne!(again, request);
-    bench.answer(second, again, Ok(CommandResult::Put));
-    assert!(matches!(bench.state(id), OperationState::Done { .. }));
-    assert_eq!(bench.next_request(), None, "nothing is left to do");
+    assert_ne!(retry, request);
+    fixture.reply(second, retry, Ok(CommandResult::Put));
+    assert!(matches!(fixture.state(id), OperationState::Done { .. }));
+    assert_eq!(fixture.next_request(), None, "unexpected request");
 }
 
 #[test]
 fn backs_off_and_tries_next_store_without_hint() {
-    let mut bench = Bench::new();
-    bench.put(None);
-    let (first, request) = bench.next_request().expect("sent");
-    let asked_at = bench.now;
-    bench.answer(first, request, Err(not_leader(None)));
-    let (second, _) = bench.next_request().expect("sent again");
+    let mut fixture = Fixture::new();
+    fixture.put(None);
+    let (first, request) = fixture.next_request().expect("no request");
+    let started_at = fixture.now;
+    fixture.reply(first, request, Err(not_leader(None)));
+    let (second, _) = fixture.next_request().expect("no retry");
     assert_eq!(second, StoreId::new(2));
-    assert!(bench.now.since(asked_at) >= BACKOFF_STEP_MS * 1_000);
+    assert!(fixture.now.since(started_at) >= BACKOFF_STEP_MS * 1_000);
 }
 
 #[test]
 fn queries_scheduler_when_no_leader_is_known() {
     // The region may have lost its quorum after the key moved to another one.
-    let mut bench = Bench::new();
-    bench.settings.scheduler = true;
-    bench.put(None);
-    let (first, request) = bench.next_request().expect("sent");
-    bench.answer(first, request, Err(not_leader(None)));
-    bench.next_request().expect("sent again");
-    assert_eq!(bench.looked_up, [Bytes::from_static(b"k")]);
+    let mut fixture = Fixture::new();
+    fixture.settings.scheduler = true;
+    fixture.put(None);
+    let (first, request) = fixture.next_request().expect("no request");
+    fixture.reply(first, request, Err(not_leader(None)));
+    fixture.next_request().expect("no retry");
+    assert_eq!(fixture.looked_up, [Bytes::from_static(b"k")]);
 }
 
 #[test]
 fn late_reply_resolves_unknown_outcome() {
-    let mut bench = Bench::new();
-    let id = bench.put(None);
-    let (store, request) = bench.next_request().expect("sent");
-    assert_eq!(
-        bench.next_request(),
-        None,
-        "a sent command is never sent again"
-    );
-    assert!(matches!(bench.state(id), OperationState::Unknown { .. }));
-    bench.answer(store, request, Ok(CommandResult::Put));
-    assert!(matches!(bench.state(id), OperationState::Done { .. }));
+    let mut fixture = Fixture::new();
+    let id = fixture.put(None);
+    let (store, request) = fixture.next_request().expect("no request");
+    assert_eq!(fixture.next_request(), None, "command must not be resent");
+    assert!(matches!(fixture.state(id), OperationState::Unknown { .. }));
+    fixture.reply(store, request, Ok(CommandResult::Put));
+    assert!(matches!(fixture.state(id), OperationState::Done { .. }));
 }
 
 #[test]
 fn late_rejection_turns_unknown_into_failure() {
-    let mut bench = Bench::new();
-    let id = bench.put(None);
-    let (store, request) = bench.next_request().expect("sent");
-    assert_eq!(bench.next_request(), None);
+    let mut fixture = Fixture::new();
+    let id = fixture.put(None);
+    let (store, request) = fixture.next_request().expect("no request");
+    assert_eq!(fixture.next_request(), None);
     let term = Term::new(7);
-    bench.answer(store, request, Err(ReplyError::StaleCommand { term }));
-    assert!(matches!(bench.state(id), OperationState::Failed { .. }));
+    fixture.reply(store, request, Err(ReplyError::StaleCommand { term }));
+    assert!(matches!(fixture.state(id), OperationState::Failed { .. }));
 }
 
 #[test]
 fn stale_command_is_retried() {
-    let mut bench = Bench::new();
-    bench.put(None);
-    let (store, request) = bench.next_request().expect("sent");
+    let mut fixture = Fixture::new();
+    fixture.put(None);
+    let (store, request) = fixture.next_request().expect("no request");
     let term = Term::new(7);
-    bench.answer(store, request, Err(ReplyError::StaleCommand { term }));
-    assert!(bench.next_request().is_some());
+    fixture.reply(store, request, Err(ReplyError::StaleCommand { term }));
+    assert!(fixture.next_request().is_some());
 }
 
 #[test]
 fn stale_command_for_fixed_store_is_not_retried() {
-    let mut bench = Bench::new();
-    let id = bench.put(Some(1));
-    let (store, request) = bench.next_request().expect("sent");
+    let mut fixture = Fixture::new();
+    let id = fixture.put(Some(1));
+    let (store, request) = fixture.next_request().expect("no request");
     let term = Term::new(7);
-    bench.answer(store, request, Err(ReplyError::StaleCommand { term }));
-    assert!(matches!(bench.state(id), OperationState::Failed { .. }));
-    assert_eq!(bench.next_request(), None);
+    fixture.reply(store, request, Err(ReplyError::StaleCommand { term }));
+    assert!(matches!(fixture.state(id), OperationState::Failed { .. }));
+    assert_eq!(fixture.next_request(), None);
 }
 
 #[test]
 fn invalid_command_is_not_retried() {
-    let mut bench = Bench::new();
-    let id = bench.put(None);
-    let (store, request) = bench.next_request().expect("sent");
+    let mut fixture = Fixture::new();
+    let id = fixture.put(None);
+    let (store, request) = fixture.next_request().expect("no request");
     let (bytes, limit) = (2, 1);
     let error = ReplyError::ValueTooLong { bytes, limit };
-    bench.answer(store, request, Err(error));
-    assert!(matches!(bench.state(id), OperationState::Failed { .. }));
-    assert_eq!(bench.next_request(), None);
+    fixture.reply(store, request, Err(error));
+    assert!(matches!(fixture.state(id), OperationState::Failed { .. }));
+    assert_eq!(fixture.next_request(), None);
 }
 
 #[test]
 fn key_not_in_region_is_final_only_for_batches() {
     let region = RegionId::new(1);
-    let mut bench = Bench::new();
-    bench.settings.scheduler = false;
-    let id = bench.batch();
-    let (store, request) = bench.next_request().expect("sent");
+    let mut fixture = Fixture::new();
+    fixture.settings.scheduler = false;
+    let id = fixture.batch();
+    let (store, request) = fixture.next_request().expect("no request");
     let error = ReplyError::KeyNotInRegion { region };
-    bench.answer(store, request, Err(error.clone()));
-    let at = bench.now;
+    fixture.reply(store, request, Err(error.clone()));
+    let at = fixture.now;
     let failed = OperationState::Failed {
         at,
         error: error.clone(),
     };
-    assert_eq!(bench.state(id), failed);
-    let id = bench.put(None);
-    let (store, request) = bench.next_request().expect("sent");
-    bench.answer(store, request, Err(error));
-    assert_eq!(bench.state(id), OperationState::Open);
+    assert_eq!(fixture.state(id), failed);
+    let id = fixture.put(None);
+    let (store, request) = fixture.next_request().expect("no request");
+    fixture.reply(store, request, Err(error));
+    assert_eq!(fixture.state(id), OperationState::Open);
 }
 
 #[test]
 fn final_error_is_unknown_with_pending_attempt() {
-    let mut bench = Bench::new();
-    (bench.settings.sessions, bench.settings.scheduler) = (types::settings::Override::On, false);
-    let id = bench.batch();
-    let (first, unanswered) = bench.next_request().expect("sent");
-    let (store, request) = bench.next_request().expect("sent again");
-    let next = bench.put(None);
+    let mut fixture = Fixture::new();
+    (fixture.settings.sessions, fixture.settings.scheduler) =
+        (types::settings::Override::On, false);
+    let id = fixture.batch();
+    let (first, unanswered) = fixture.next_request().expect("no request");
+    let (store, request) = fixture.next_request().expect("no retry");
+    let next = fixture.put(None);
     let region = RegionId::new(1);
     let error = ReplyError::KeyNotInRegion { region };
-    bench.answer(store, request, Err(error));
-    assert!(matches!(bench.state(id), OperationState::Unknown { .. }));
-    let (store, request) = bench.next_request().expect("the next operation is sent");
-    bench.answer(store, request, Ok(CommandResult::Put));
-    assert!(matches!(bench.state(next), OperationState::Done { .. }));
-    bench.answer(first, unanswered, Ok(CommandResult::Batch));
-    assert!(matches!(bench.state(id), OperationState::Done { .. }));
+    fixture.reply(store, request, Err(error));
+    assert!(matches!(fixture.state(id), OperationState::Unknown { .. }));
+    let (store, request) = fixture.next_request().expect("no next operation");
+    fixture.reply(store, request, Ok(CommandResult::Put));
+    assert!(matches!(fixture.state(next), OperationState::Done { .. }));
+    fixture.reply(first, unanswered, Ok(CommandResult::Batch));
+    assert!(matches!(fixture.state(id), OperationState::Done { .. }));
 }
 
 #[test]
 fn refused_connections_end_as_never_sent() {
-    let mut bench = Bench::new();
-    let id = bench.put(None);
+    let mut fixture = Fixture::new();
+    let id = fixture.put(None);
     let mut tries = 0;
-    while let Some((store, request)) = bench.next_request() {
-        bench.with(|client, ctx| client.connection_refused(store, request, ctx));
+    while let Some((store, request)) = fixture.next_request() {
+        fixture.with_client(|client, ctx| client.on_connection_refused(store, request, ctx));
         tries += 1;
     }
-    assert!(matches!(bench.state(id), OperationState::NeverSent { .. }));
+    assert!(matches!(
+        fixture.state(id),
+        OperationState::NeverSent { .. }
+    ));
     assert!(tries > 3, "{tries}");
 }
 
 #[test]
 fn fixed_store_operation_fails_on_not_leader() {
-    let mut bench = Bench::new();
-    let id = bench.put(Some(2));
-    let (store, request) = bench.next_request().expect("sent");
+    let mut fixture = Fixture::new();
+    let id = fixture.put(Some(2));
+    let (store, request) = fixture.next_request().expect("no request");
     assert_eq!(store, StoreId::new(2));
-    bench.answer(store, request, Err(not_leader(Some(1))));
-    assert!(matches!(bench.state(id), OperationState::Failed { .. }));
+    fixture.reply(store, request, Err(not_leader(Some(1))));
+    assert!(matches!(fixture.state(id), OperationState::Failed { .. }));
 }
 
 #[test]
 fn duplicate_reply_is_ignored() {
-    let mut bench = Bench::new();
-    let id = bench.put(None);
-    let (store, request) = bench.next_request().expect("sent");
-    bench.answer(store, request, Ok(CommandResult::Put));
-    let state = bench.state(id);
-    bench.answer(store, request, Err(not_leader(None)));
-    assert_eq!(bench.state(id), state);
+    let mut fixture = Fixture::new();
+    let id = fixture.put(None);
+    let (store, request) = fixture.next_request().expect("no request");
+    fixture.reply(store, request, Ok(CommandResult::Put));
+    let state = fixture.state(id);
+    fixture.reply(store, request, Err(not_leader(None)));
+    assert_eq!(fixture.state(id), state);
 }
 
 /// The leader's response to a probe.
-fn leader_answer() -> Result<CommandResult, ReplyError> {
+fn leader_response() -> Result<CommandResult, ReplyError> {
     epoch_not_match(vec![region(1, "", "", 0)])
 }
 
-impl Bench {
+impl Fixture {
     /// Returns the IDs of the probes that the client sends to the three stores.
-    fn questions(&mut self) -> [RequestId; 3] {
-        let mut asked = SortedMap::new();
+    fn take_probes(&mut self) -> [RequestId; 3] {
+        let mut probes = SortedMap::new();
         for _ in 0..3 {
-            let (store, question) = self.next_request().expect("asked");
-            assert!(!self.client.unanswered.contains_key(&question), "a command");
-            asked.insert(store, question);
+            let (store, probe) = self.next_request().expect("no probe");
+            assert!(!self.client.unanswered.contains_key(&probe), "not a probe");
+            probes.insert(store, probe);
         }
-        [1, 2, 3].map(|id| asked[&StoreId::new(id)])
+        [1, 2, 3].map(|id| probes[&StoreId::new(id)])
     }
 }
 
 #[test]
 fn new_client_probes_before_first_command() {
-    let mut bench = Bench::new();
-    bench.client.answered_at.clear();
-    let id = bench.put(None);
-    let [_, second, third] = bench.questions();
+    let mut fixture = Fixture::new();
+    fixture.client.last_reply_at.clear();
+    let id = fixture.put(None);
+    let [_, second, third] = fixture.take_probes();
     // Store 1 does not respond, but two of three responses are enough.
-    let asked_at = bench.now;
-    bench.answer(StoreId::new(3), third, Err(not_leader(Some(2))));
-    bench.answer(StoreId::new(2), second, leader_answer());
-    let (store, request) = bench.next_request().expect("sent");
+    let started_at = fixture.now;
+    fixture.reply(StoreId::new(3), third, Err(not_leader(Some(2))));
+    fixture.reply(StoreId::new(2), second, leader_response());
+    let (store, request) = fixture.next_request().expect("no request");
     assert_eq!(store, StoreId::new(2));
-    assert!(bench.now.since(asked_at) <= bench.settings.latency_ms_max * 1_000);
-    bench.answer(store, request, Ok(CommandResult::Put));
-    assert!(matches!(bench.state(id), OperationState::Done { .. }));
+    assert!(fixture.now.since(started_at) <= fixture.settings.latency_ms_max * 1_000);
+    fixture.reply(store, request, Ok(CommandResult::Put));
+    assert!(matches!(fixture.state(id), OperationState::Done { .. }));
     // The leader has just replied, so the client does not probe again.
-    bench.put(None);
-    let (store, request) = bench.next_request().expect("sent");
+    fixture.put(None);
+    let (store, request) = fixture.next_request().expect("no request");
     assert_eq!(store, StoreId::new(2));
-    assert!(bench.client.unanswered.contains_key(&request));
+    assert!(fixture.client.unanswered.contains_key(&request));
 }
 
 /// The scheduler's route arrives during a leader search, so the command is sent. The remaining
@@ -368,63 +368,66 @@ fn late_probe_response_does_not_resend_command() {
 
 #[test]
 fn search_prefers_leader_named_by_majority() {
-    let mut bench = Bench::new();
-    bench.client.answered_at.clear();
-    bench.put(None);
-    let [first, second, third] = bench.questions();
-    bench.answer(StoreId::new(1), first, leader_answer());
-    bench.answer(StoreId::new(2), second, leader_answer());
-    bench.answer(StoreId::new(3), third, Err(not_leader(Some(2))));
-    let (store, _) = bench.next_request().expect("sent");
+    let mut fixture = Fixture::new();
+    fixture.client.last_reply_at.clear();
+    fixture.put(None);
+    let [first, second, third] = fixture.take_probes();
+    fixture.reply(StoreId::new(1), first, leader_response());
+    fixture.reply(StoreId::new(2), second, leader_response());
+    fixture.reply(StoreId::new(3), third, Err(not_leader(Some(2))));
+    let (store, _) = fixture.next_request().expect("no request");
     assert_eq!(store, StoreId::new(2));
 }
 
 #[test]
 fn search_prefers_leader_that_did_not_time_out() {
     for timed_out in [1, 2] {
-        let mut bench = Bench::new();
-        bench.client.answered_at.clear();
-        bench
+        let mut fixture = Fixture::new();
+        fixture.client.last_reply_at.clear();
+        fixture
             .client
             .routes
             .on_timeout(RegionId::new(1), StoreId::new(timed_out));
-        bench.put(None);
-        let [first, second, third] = bench.questions();
-        bench.answer(StoreId::new(1), first, leader_answer());
-        bench.answer(StoreId::new(2), second, leader_answer());
-        bench.answer(StoreId::new(3), third, Err(not_leader(None)));
-        let (store, _) = bench.next_request().expect("the command");
+        fixture.put(None);
+        let [first, second, third] = fixture.take_probes();
+        fixture.reply(StoreId::new(1), first, leader_response());
+        fixture.reply(StoreId::new(2), second, leader_response());
+        fixture.reply(StoreId::new(3), third, Err(not_leader(None)));
+        let (store, _) = fixture.next_request().expect("no command");
         assert_eq!(store, StoreId::new(3 - timed_out));
     }
 }
 
 #[test]
 fn circular_leader_hints_trigger_search() {
-    let mut bench = Bench::new();
-    bench.put(None);
+    let mut fixture = Fixture::new();
+    fixture.put(None);
     for _ in 0..REJECTIONS_PER_SEARCH {
-        let (store, request) = bench.next_request().expect("an attempt");
-        bench.answer(store, request, Err(not_leader(Some(3 - store.get()))));
+        let (store, request) = fixture.next_request().expect("no request");
+        fixture.reply(store, request, Err(not_leader(Some(3 - store.get()))));
     }
-    let [_, _, third] = bench.questions();
-    bench.answer(StoreId::new(3), third, leader_answer());
-    let (store, _) = bench.next_request().expect("the command");
+    let [_, _, third] = fixture.take_probes();
+    fixture.reply(StoreId::new(3), third, leader_response());
+    let (store, _) = fixture.next_request().expect("no command");
     assert_eq!(store, StoreId::new(3));
 }
 
 #[test]
 fn command_is_not_sent_to_unresponsive_leader() {
-    let mut bench = Bench::new();
-    bench.client.answered_at.remove(&StoreId::new(1));
-    let id = bench.put(None);
-    while let Some((store, request)) = bench.next_request() {
+    let mut fixture = Fixture::new();
+    fixture.client.last_reply_at.remove(&StoreId::new(1));
+    let id = fixture.put(None);
+    while let Some((store, request)) = fixture.next_request() {
         if store == StoreId::new(1) {
-            assert!(!bench.client.unanswered.contains_key(&request), "a command");
+            assert!(
+                !fixture.client.unanswered.contains_key(&request),
+                "not a probe"
+            );
         } else {
-            bench.answer(store, request, Err(not_leader(Some(1))));
+            fixture.reply(store, request, Err(not_leader(Some(1))));
         }
     }
-    let state = bench.state(id);
+    let state = fixture.state(id);
     let has_no_effect = matches!(
         state,
         OperationState::NeverSent { .. } | OperationState::Failed { .. }
@@ -434,63 +437,69 @@ fn command_is_not_sent_to_unresponsive_leader() {
 
 #[test]
 fn old_operations_are_dropped_unless_open() {
-    let mut bench = Bench::new();
-    bench.settings.client_timeout_ms = 600_000;
-    let open = bench.put(None);
-    let (_, unanswered) = bench.next_request().expect("sent");
+    let mut fixture = Fixture::new();
+    fixture.settings.client_timeout_ms = 600_000;
+    let open = fixture.put(None);
+    let (_, unanswered) = fixture.next_request().expect("no request");
     for _ in 0..200 {
-        bench.put(None);
-        let (store, request) = bench.next_request().expect("sent");
+        fixture.put(None);
+        let (store, request) = fixture.next_request().expect("no request");
         assert_ne!(request, unanswered);
-        bench.answer(store, request, Ok(CommandResult::Put));
+        fixture.reply(store, request, Ok(CommandResult::Put));
     }
-    assert_eq!(bench.state(open), OperationState::Open);
-    assert_eq!(bench.client.operations.len(), OPERATIONS_SHOWN + 1);
+    assert_eq!(fixture.state(open), OperationState::Open);
+    assert_eq!(fixture.client.operations.len(), MAX_FRAME_OPERATIONS + 1);
 }
 
 #[test]
 fn session_stays_open_while_attempt_is_pending() {
     for via in [None, Some(1)] {
-        let mut bench = Bench::new();
-        bench.settings.sessions = types::settings::Override::On;
-        let id = bench.put(via);
-        let (first, unanswered) = bench.next_request().expect("sent");
+        let mut fixture = Fixture::new();
+        fixture.settings.sessions = types::settings::Override::On;
+        let id = fixture.put(via);
+        let (first, unanswered) = fixture.next_request().expect("no request");
         for _ in 0..100 {
-            let (store, request) = bench.next_request().expect("sent again");
-            bench.answer(store, request, Err(not_leader(None)));
-            assert_eq!(bench.state(id), OperationState::Open);
+            let (store, request) = fixture.next_request().expect("no retry");
+            fixture.reply(store, request, Err(not_leader(None)));
+            assert_eq!(fixture.state(id), OperationState::Open);
         }
-        bench.answer(first, unanswered, Ok(CommandResult::Put));
-        assert!(matches!(bench.state(id), OperationState::Done { .. }));
+        fixture.reply(first, unanswered, Ok(CommandResult::Put));
+        assert!(matches!(fixture.state(id), OperationState::Done { .. }));
     }
 }
 
 #[test]
 fn session_abandons_overdue_operation_for_next() {
-    let mut bench = Bench::new();
-    bench.settings.sessions = types::settings::Override::On;
-    let stuck = bench.put(Some(2));
-    let next = bench.put(None);
-    let (store, unanswered) = bench.next_request().expect("sent");
+    let mut fixture = Fixture::new();
+    fixture.settings.sessions = types::settings::Override::On;
+    let stuck = fixture.put(Some(2));
+    let next = fixture.put(None);
+    let (store, unanswered) = fixture.next_request().expect("no request");
     assert_eq!(store, StoreId::new(2));
-    let (store, request) = bench.next_request().expect("the next operation is sent");
-    assert!(matches!(bench.state(stuck), OperationState::Unknown { .. }));
-    bench.answer(store, request, Ok(CommandResult::Put));
-    assert!(matches!(bench.state(next), OperationState::Done { .. }));
-    bench.answer(StoreId::new(2), unanswered, Ok(CommandResult::Put));
-    assert!(matches!(bench.state(stuck), OperationState::Done { .. }));
+    let (store, request) = fixture.next_request().expect("no next operation");
+    assert!(matches!(
+        fixture.state(stuck),
+        OperationState::Unknown { .. }
+    ));
+    fixture.reply(store, request, Ok(CommandResult::Put));
+    assert!(matches!(fixture.state(next), OperationState::Done { .. }));
+    fixture.reply(StoreId::new(2), unanswered, Ok(CommandResult::Put));
+    assert!(matches!(fixture.state(stuck), OperationState::Done { .. }));
 
     // An operation that is already overdue ends as soon as the next one is submitted.
-    let stuck = bench.put(Some(2));
+    let stuck = fixture.put(Some(2));
     for _ in 0..3 {
-        bench.next_request().expect("sent again and again");
+        fixture.next_request().expect("no retry");
     }
-    assert_eq!(bench.state(stuck), OperationState::Open);
-    let asked_at = bench.now;
-    bench.put(None);
-    bench.next_request().expect("sent");
-    assert!(matches!(bench.state(stuck), OperationState::Unknown { .. }));
-    assert!(bench.now.since(asked_at) <= bench.settings.latency_ms_max * 1_000);
+    assert_eq!(fixture.state(stuck), OperationState::Open);
+    let started_at = fixture.now;
+    fixture.put(None);
+    fixture.next_request().expect("no request");
+    assert!(matches!(
+        fixture.state(stuck),
+        OperationState::Unknown { .. }
+    ));
+    assert!(fixture.now.since(started_at) <= fixture.settings.latency_ms_max * 1_000);
 }
 
 fn region(id: u64, start: &'static str, end: &'static str, version: u64) -> Region {
@@ -513,112 +522,128 @@ fn epoch_not_match(current: Vec<Region>) -> Result<CommandResult, ReplyError> {
 #[test]
 fn split_triggers_immediate_retry_at_same_store() {
     // The key is in the left or in the right region.
-    for (parts, wanted) in [
+    for (parts, expected) in [
         (vec![region(1, "", "m", 1)], 1),
         (vec![region(1, "", "a", 1), region(2, "a", "", 1)], 2),
     ] {
-        let mut bench = Bench::new();
-        bench.put(None);
-        let (first, request) = bench.next_request().expect("sent");
+        let mut fixture = Fixture::new();
+        fixture.put(None);
+        let (first, request) = fixture.next_request().expect("no request");
         // No store named store 2 as the leader. The client just tries the stores in turn.
-        bench.answer(first, request, Err(not_leader(None)));
-        let (mut store, mut request) = bench.next_request().expect("sent");
+        fixture.reply(first, request, Err(not_leader(None)));
+        let (mut store, mut request) = fixture.next_request().expect("no request");
         for version in 1..10 {
-            let heard_at = bench.now;
+            let replied_at = fixture.now;
             let mut parts = parts.clone();
             parts
                 .iter_mut()
                 .for_each(|part| part.epoch.version = version);
-            bench.answer(store, request, epoch_not_match(parts));
-            (store, request) = bench.next_request().expect("sent again");
+            fixture.reply(store, request, epoch_not_match(parts));
+            (store, request) = fixture.next_request().expect("no retry");
             assert_eq!(store, StoreId::new(2));
-            let way = bench.settings.latency_ms_max * 1_000;
-            assert!(bench.now.since(heard_at) <= way, "it waited");
+            let max_latency_us = fixture.settings.latency_ms_max * 1_000;
+            assert!(
+                fixture.now.since(replied_at) <= max_latency_us,
+                "retry was delayed"
+            );
         }
-        let operation = bench.client.operations.values().next();
-        assert_eq!(operation.map(|one| one.region.get()), Some(wanted));
+        let operation = fixture.client.operations.values().next();
+        assert_eq!(
+            operation.map(|operation| operation.region.get()),
+            Some(expected)
+        );
     }
 }
 
 #[test]
 fn client_skips_store_with_pre_split_region() {
-    let mut bench = Bench::new();
-    let id = bench.put(Some(2));
-    let (store, request) = bench.next_request().expect("sent");
+    let mut fixture = Fixture::new();
+    let id = fixture.put(Some(2));
+    let (store, request) = fixture.next_request().expect("no request");
     let parts = vec![region(1, "", "a", 1), region(2, "a", "", 1)];
-    bench.answer(store, request, epoch_not_match(parts));
-    bench.client.allow_any_store(id);
-    let (store, request) = bench.next_request().expect("sent");
-    bench.answer(store, request, Ok(CommandResult::Put));
+    fixture.reply(store, request, epoch_not_match(parts));
+    fixture.client.allow_any_store(id);
+    let (store, request) = fixture.next_request().expect("no request");
+    fixture.reply(store, request, Ok(CommandResult::Put));
     // Each store in turn acts as if it missed the split. The client moves on after one reply.
     for outdated in [1, 2, 3].map(StoreId::new) {
-        bench.client.routes.set_leader(RegionId::new(2), outdated);
-        bench.put(None);
-        let (store, request) = bench.next_request().expect("sent");
+        fixture.client.routes.set_leader(RegionId::new(2), outdated);
+        fixture.put(None);
+        let (store, request) = fixture.next_request().expect("no request");
         assert_eq!(store, outdated);
         let whole = vec![region(2, "", "", 0)];
-        bench.answer(store, request, epoch_not_match(whole));
-        let (other, request) = bench.next_request().expect("sent again");
+        fixture.reply(store, request, epoch_not_match(whole));
+        let (other, request) = fixture.next_request().expect("no retry");
         assert_ne!(other, outdated);
-        bench.answer(other, request, Ok(CommandResult::Put));
+        fixture.reply(other, request, Ok(CommandResult::Put));
     }
 }
 
 /// The invocation times in the history, in milliseconds.
-fn invoked(bench: &Bench) -> Vec<u64> {
-    let invoked = |event: &HistoryEvent| match event {
+fn invocation_times(fixture: &Fixture) -> Vec<u64> {
+    let invocation_times = |event: &HistoryEvent| match event {
         HistoryEvent::Invoked { at, .. } => Some(at.get() / 1_000),
         HistoryEvent::Returned { .. } => None,
     };
-    bench.history.events.iter().filter_map(invoked).collect()
+    fixture
+        .history
+        .events
+        .iter()
+        .filter_map(invocation_times)
+        .collect()
 }
 
 #[test]
 fn invocation_is_recorded_at_first_attempt() {
-    let mut bench = Bench::new();
-    (bench.settings.sessions, bench.settings.client_timeout_ms) =
-        (types::settings::Override::On, 600_000);
-    bench.client.record();
-    bench.put(None);
-    bench.put(None);
-    let (store, request) = bench.next_request().expect("sent");
-    assert_eq!(invoked(&bench), [0]);
-    bench.now = VirtualTime::new(2_000_000);
-    bench.answer(store, request, Ok(CommandResult::Put));
-    assert_eq!(invoked(&bench), [0, 2_000]);
+    let mut fixture = Fixture::new();
+    (
+        fixture.settings.sessions,
+        fixture.settings.client_timeout_ms,
+    ) = (types::settings::Override::On, 600_000);
+    fixture.client.enable_history();
+    fixture.put(None);
+    fixture.put(None);
+    let (store, request) = fixture.next_request().expect("no request");
+    assert_eq!(invocation_times(&fixture), [0]);
+    fixture.now = VirtualTime::new(2_000_000);
+    fixture.reply(store, request, Ok(CommandResult::Put));
+    assert_eq!(invocation_times(&fixture), [0, 2_000]);
     // A retry does not count as another invocation.
-    let (store, request) = bench.next_request().expect("sent");
-    bench.answer(store, request, Err(not_leader(None)));
-    bench.next_request().expect("sent again");
-    assert_eq!(invoked(&bench), [0, 2_000]);
+    let (store, request) = fixture.next_request().expect("no request");
+    fixture.reply(store, request, Err(not_leader(None)));
+    fixture.next_request().expect("no retry");
+    assert_eq!(invocation_times(&fixture), [0, 2_000]);
 }
 
 #[test]
 fn never_sent_operation_is_not_recorded() {
-    let mut bench = Bench::new();
-    bench.client.record();
-    bench.client.routes = Routes::default();
-    let id = bench.put(None);
+    let mut fixture = Fixture::new();
+    fixture.client.enable_history();
+    fixture.client.routes = Routes::default();
+    let id = fixture.put(None);
     // No store responds to the probes.
-    while bench.next_request().is_some() {}
-    assert!(matches!(bench.state(id), OperationState::NeverSent { .. }));
-    assert_eq!(bench.history.events, []);
+    while fixture.next_request().is_some() {}
+    assert!(matches!(
+        fixture.state(id),
+        OperationState::NeverSent { .. }
+    ));
+    assert_eq!(fixture.history.events, []);
 }
 
 #[test]
 fn scan_retries_region_and_ignores_stale_reply() {
-    let mut bench = Bench::new();
-    let mut left = bench
+    let mut fixture = Fixture::new();
+    let mut left = fixture
         .client
         .routes
         .find(&Bytes::new())
-        .expect("one")
+        .expect("no route")
         .region
         .clone();
     let mut right = left.clone();
     (left.end, right.start) = (Bytes::from_static(b"m"), Bytes::from_static(b"m"));
     (left.epoch.version, right.epoch.version, right.id) = (2, 2, RegionId::new(2));
-    assert!(bench.client.routes.learn(left) && bench.client.routes.learn(right));
+    assert!(fixture.client.routes.update(left) && fixture.client.routes.update(right));
     let pair = |key: &'static str| (Bytes::from(key), Bytes::from(key));
     let part = |key| {
         Ok(CommandResult::Scan {
@@ -626,17 +651,17 @@ fn scan_retries_region_and_ignores_stale_reply() {
         })
     };
 
-    let id = bench.submit(Command::scan("", "", 10), None);
-    let (store, first) = bench.next_request().expect("sent");
-    bench.answer(store, first, part("a"));
-    let (store, silent) = bench.next_request().expect("the second region is asked");
-    let (other, again) = bench.next_request().expect("it is asked again");
-    assert!(again != silent && bench.state(id) == OperationState::Open);
-    bench.answer(store, silent, part("x"));
-    assert_eq!(bench.state(id), OperationState::Open);
-    bench.answer(other, again, part("z"));
+    let id = fixture.submit(Command::scan("", "", 10), None);
+    let (store, first) = fixture.next_request().expect("no request");
+    fixture.reply(store, first, part("a"));
+    let (store, timed_out) = fixture.next_request().expect("no second request");
+    let (other, retry) = fixture.next_request().expect("no retry");
+    assert!(retry != timed_out && fixture.state(id) == OperationState::Open);
+    fixture.reply(store, timed_out, part("x"));
+    assert_eq!(fixture.state(id), OperationState::Open);
+    fixture.reply(other, retry, part("z"));
     let pairs = vec![pair("a"), pair("z")];
-    let (at, result) = (bench.now, CommandResult::Scan { pairs });
-    assert_eq!(bench.state(id), OperationState::Done { at, result });
-    assert_eq!(bench.next_request(), None);
+    let (at, result) = (fixture.now, CommandResult::Scan { pairs });
+    assert_eq!(fixture.state(id), OperationState::Done { at, result });
+    assert_eq!(fixture.next_request(), None);
 }

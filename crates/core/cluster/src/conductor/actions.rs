@@ -4,8 +4,8 @@
 use bytes::Bytes;
 use types::{
     action::{
-        Acted, Action, BATCH_BYTES_MAX, BATCH_CHANGES_MAX, Identity, KEY_BYTES_MAX, Misuse,
-        STORES_MAX, VALUE_BYTES_MAX,
+        Action, ActionOutcome, Identity, MAX_BATCH_BYTES, MAX_BATCH_CHANGES, MAX_KEY_BYTES,
+        MAX_STORES, MAX_VALUE_BYTES, Misuse,
     },
     id::StoreId,
     settings::{Scope, SettingError, Settings, TABLE},
@@ -15,10 +15,10 @@ use types::{
 
 use super::{Conductor, UI_CLIENT};
 use crate::{
-    queue::{Event, whole_ms},
+    queue::{Event, ceil_ms},
     recording::ExternalInput,
-    saved::{STORE_ID_MAX, is_partition},
-    slot::{Slot, SlotLife},
+    saved::{MAX_STORE_ID, is_partition},
+    slot::{ProcessState, Slot},
 };
 
 impl Conductor {
@@ -27,7 +27,7 @@ impl Conductor {
     /// # Errors
     ///
     /// Returns [`Misuse`] if the action is not valid in the current state, which is left unchanged.
-    pub fn act(&mut self, action: Action) -> Result<Acted, Misuse> {
+    pub fn act(&mut self, action: Action) -> Result<ActionOutcome, Misuse> {
         let settings = self.check(&action)?;
         if let Action::Crash { store } | Action::RemoveStore { store } = action {
             self.record_output(store);
@@ -36,26 +36,26 @@ impl Conductor {
         match action {
             Action::Crash { store } => {
                 self.cancel_pending_output(store);
-                self.end_process(store, SlotLife::Crashed);
+                self.end_process(store, ProcessState::Crashed);
                 self.close_if_complete();
             }
             Action::Start { store } => {
                 let due = self.draw_disk_due();
-                self.start_at(store, due);
+                self.start_store(store, due);
             }
-            Action::Partition { groups } => self.network.cut(groups),
+            Action::Partition { groups } => self.network.partition(groups),
             Action::Heal => {
                 self.network.heal();
                 self.deliver_unclogged();
             }
             Action::Set { .. } => {
                 let before = std::mem::replace(&mut self.settings, settings);
-                self.settings_changed(&before);
+                self.broadcast_options(&before);
             }
             Action::Operator { request } => self.send_operator(request),
             Action::Block { ways } => self.network.block(ways),
             Action::Rule { store, name } => {
-                let due = whole_ms(self.now);
+                let due = ceil_ms(self.now);
                 self.slot(store).rules = name;
                 self.queue.push(due, Event::Rules { store });
             }
@@ -67,9 +67,9 @@ impl Conductor {
             } => self.handle_message((id, duplicate), action),
             Action::Admin { store, request } => self.send_admin(store, request),
             Action::Wipe { store, identity } => {
-                return Ok(Acted::ReturnsAs(self.wipe(store, identity)));
+                return Ok(ActionOutcome::StoreAssigned(self.wipe(store, identity)));
             }
-            Action::AddStore => return Ok(Acted::ReturnsAs(self.add_store())),
+            Action::AddStore => return Ok(ActionOutcome::StoreAssigned(self.add_store())),
             Action::RemoveStore { store } => self.remove_store(store),
             Action::Workload(workload) => self.switch_workload(workload),
             Action::ForgetRoutes => {
@@ -78,11 +78,13 @@ impl Conductor {
             Action::Submit { command, via } => {
                 let operation =
                     self.with_client(UI_CLIENT, |client, ctx| client.submit(command, via, ctx));
-                return Ok(Acted::Submitted(operation.expect("the page has a client")));
+                return Ok(ActionOutcome::Submitted(
+                    operation.expect("the UI client exists"),
+                ));
             }
             fault => self.inject_machine_fault(&fault),
         }
-        Ok(Acted::Done)
+        Ok(ActionOutcome::Done)
     }
 
     /// Validates an action against the current state and returns the resulting settings.
@@ -90,13 +92,13 @@ impl Conductor {
         match action {
             Action::Crash { store } => {
                 let store = *store;
-                if !self.existing(store)?.is_alive() {
+                if !self.require_slot(store)?.is_alive() {
                     return Err(Misuse::NotRunning { store });
                 }
             }
             Action::Start { store } => {
                 let store = *store;
-                if self.existing(store)?.is_alive() {
+                if self.require_slot(store)?.is_alive() {
                     return Err(Misuse::AlreadyRunning { store });
                 }
             }
@@ -105,12 +107,12 @@ impl Conductor {
             }
             Action::Resume { store } => {
                 let store = *store;
-                if self.existing(store)?.pause.is_none() {
+                if self.require_slot(store)?.pause.is_none() {
                     return Err(Misuse::NotPaused { store });
                 }
             }
             Action::Drift { store, rate } => {
-                self.existing(*store)?;
+                self.require_slot(*store)?;
                 if !rate.is_valid() {
                     return Err(Misuse::BadRate);
                 }
@@ -120,8 +122,8 @@ impl Conductor {
             Action::AddStore => self.check_add()?,
             Action::RemoveStore { store } => self.check_remove(*store)?,
             Action::Partition { groups } => {
-                let is_cut = is_partition(groups, &self.servers());
-                return is_cut.then_some(self.settings).ok_or(Misuse::BadGroups);
+                let is_valid = is_partition(groups, &self.store_ids());
+                return is_valid.then_some(self.settings).ok_or(Misuse::BadGroups);
             }
             Action::Heal | Action::Workload(None) => {}
             Action::Workload(Some(workload)) => check_workload(*workload)?,
@@ -129,8 +131,8 @@ impl Conductor {
             Action::ForgetRoutes => self.check_scheduler()?,
             Action::Block { ways } => {
                 for &(from, to) in ways {
-                    self.existing(from)?;
-                    self.existing(to)?;
+                    self.require_slot(from)?;
+                    self.require_slot(to)?;
                 }
             }
             Action::Link { from, to, plan } => self.check_link(*from, *to, plan.as_ref())?,
@@ -142,12 +144,12 @@ impl Conductor {
             Action::Admin { store, request } => self.check_admin(*store, &request.command)?,
             Action::Submit { command, via } => {
                 check_command(command)?;
-                via.map_or(Ok(()), |store| self.existing(store).map(|_| ()))?;
+                via.map_or(Ok(()), |store| self.require_slot(store).map(|_| ()))?;
             }
-            Action::Set { name, value } => return self.changed_settings(name, *value),
+            Action::Set { name, value } => return self.settings_with(name, *value),
             _ => action
                 .store()
-                .map_or(Ok(()), |store| self.existing(store).map(drop))?,
+                .map_or(Ok(()), |store| self.require_slot(store).map(drop))?,
         }
         Ok(self.settings)
     }
@@ -158,40 +160,40 @@ impl Conductor {
             return Err(Misuse::NoSuchStore { store });
         }
         self.check_down(store)?;
-        if identity == Identity::New && self.next_store.get() >= STORE_ID_MAX {
+        if identity == Identity::New && self.next_store.get() >= MAX_STORE_ID {
             return Err(Misuse::NoIdLeft);
         }
         Ok(())
     }
 
     fn check_add(&self) -> Result<(), Misuse> {
-        let limit = STORES_MAX;
-        if self.servers().len() as u64 >= limit {
+        let limit = MAX_STORES;
+        if self.store_ids().len() as u64 >= limit {
             return Err(Misuse::TooManyStores { limit });
         }
-        if self.next_store.get() >= STORE_ID_MAX {
+        if self.next_store.get() >= MAX_STORE_ID {
             return Err(Misuse::NoIdLeft);
         }
         Ok(())
     }
 
     fn check_remove(&self, store: StoreId) -> Result<(), Misuse> {
-        let servers = self.servers();
-        if !servers.contains(&store) {
+        let store_ids = self.store_ids();
+        if !store_ids.contains(&store) {
             return Err(Misuse::NoSuchStore { store });
         }
-        if servers.len() == 1 {
+        if store_ids.len() == 1 {
             return Err(Misuse::LastStore { store });
         }
         Ok(())
     }
 
     /// Sends the new options to the stores or the scheduler, if they changed.
-    fn settings_changed(&mut self, before: &Settings) {
-        let now = self.settings;
-        let for_stores = now.store_options() != before.store_options();
-        let for_scheduler = now.scheduler_options() != before.scheduler_options();
-        let due = whole_ms(self.now);
+    fn broadcast_options(&mut self, before: &Settings) {
+        let current = self.settings;
+        let for_stores = current.store_options() != before.store_options();
+        let for_scheduler = current.scheduler_options() != before.scheduler_options();
+        let due = ceil_ms(self.now);
         let stores: Vec<StoreId> = self.slots.keys().copied().collect();
         for store in stores {
             let has_changed = if store == StoreId::SCHEDULER {
@@ -207,18 +209,18 @@ impl Conductor {
     }
 
     /// The IDs of all stores, excluding the scheduler.
-    fn servers(&self) -> Vec<StoreId> {
+    fn store_ids(&self) -> Vec<StoreId> {
         let stores = self.slots.keys().copied();
         stores.filter(|id| *id != StoreId::SCHEDULER).collect()
     }
 
-    fn changed_settings(&self, name: &str, value: u64) -> Result<Settings, Misuse> {
+    fn settings_with(&self, name: &str, value: u64) -> Result<Settings, Misuse> {
         let (mut settings, name) = (self.settings, name.to_owned());
         let spec = TABLE.iter().find(|spec| spec.name == name);
         match spec.map(|spec| spec.scope) {
             None => return Err(SettingError::Unknown { name }.into()),
             Some(Scope::NewCluster) => return Err(Misuse::NotLive { name }),
-            Some(Scope::Live) if is_under_lease(&settings, &name) => {
+            Some(Scope::Live) if affects_lease(&settings, &name) => {
                 return Err(Misuse::UnderLease { name });
             }
             Some(Scope::Live) => settings.set(&name, &value.to_string())?,
@@ -227,13 +229,13 @@ impl Conductor {
     }
 
     pub(super) fn check_scheduler(&self) -> Result<(), Misuse> {
-        let scheduler = self.existing(StoreId::SCHEDULER);
+        let scheduler = self.require_slot(StoreId::SCHEDULER);
         scheduler.map(drop).map_err(|_| Misuse::NoScheduler)
     }
 
     fn check_pausable(&self, store: StoreId) -> Result<(), Misuse> {
-        let slot = self.existing(store)?;
-        if slot.life != SlotLife::Up {
+        let slot = self.require_slot(store)?;
+        if slot.state != ProcessState::Up {
             return Err(Misuse::NotRunning { store });
         }
         if slot.pause.is_some() {
@@ -243,13 +245,13 @@ impl Conductor {
     }
 
     fn check_down(&self, store: StoreId) -> Result<(), Misuse> {
-        if self.existing(store)?.is_alive() {
+        if self.require_slot(store)?.is_alive() {
             return Err(Misuse::NotDown { store });
         }
         Ok(())
     }
 
-    pub(super) fn existing(&self, store: StoreId) -> Result<&Slot, Misuse> {
+    pub(super) fn require_slot(&self, store: StoreId) -> Result<&Slot, Misuse> {
         self.slots.get(&store).ok_or(Misuse::NoSuchStore { store })
     }
 }
@@ -263,32 +265,32 @@ fn check_workload(workload: Workload) -> Result<(), Misuse> {
 }
 
 fn check_command(command: &Command) -> Result<(), Misuse> {
-    let value_fits = |value: &Bytes| fits(value, VALUE_BYTES_MAX);
+    let check_value = |value: &Bytes| check_length(value, MAX_VALUE_BYTES);
     if let Command::Scan { start, end, .. } = command {
-        fits(start, KEY_BYTES_MAX)?;
-        return fits(end, KEY_BYTES_MAX);
+        check_length(start, MAX_KEY_BYTES)?;
+        return check_length(end, MAX_KEY_BYTES);
     }
     for (_, key) in command.keys() {
         if key.is_empty() {
             return Err(Misuse::EmptyKey);
         }
-        fits(key, KEY_BYTES_MAX)?;
+        check_length(key, MAX_KEY_BYTES)?;
     }
     match command {
-        Command::Put { value, .. } | Command::Append { value, .. } => value_fits(value),
+        Command::Put { value, .. } | Command::Append { value, .. } => check_value(value),
         Command::CompareAndSet { expected, new, .. } => {
-            expected.iter().chain([new]).try_for_each(value_fits)
+            expected.iter().chain([new]).try_for_each(check_value)
         }
         Command::Batch { changes } => {
             let mut values = changes.iter().filter_map(|change| change.value.as_ref());
-            values.try_for_each(value_fits)?;
+            values.try_for_each(check_value)?;
             check_batch(changes)
         }
         Command::Delete { .. } | Command::Get { .. } | Command::Scan { .. } => Ok(()),
     }
 }
 
-pub(super) fn fits(text: &Bytes, limit: u64) -> Result<(), Misuse> {
+pub(super) fn check_length(text: &Bytes, limit: u64) -> Result<(), Misuse> {
     let bytes = text.len() as u64;
     if bytes > limit {
         return Err(Misuse::TooLong { bytes, limit });
@@ -297,12 +299,12 @@ pub(super) fn fits(text: &Bytes, limit: u64) -> Result<(), Misuse> {
 }
 
 fn check_batch(batch: &[Change]) -> Result<(), Misuse> {
-    let (changes, limit) = (batch.len() as u64, BATCH_CHANGES_MAX);
+    let (changes, limit) = (batch.len() as u64, MAX_BATCH_CHANGES);
     if !(1..=limit).contains(&changes) {
         return Err(Misuse::BadBatch { changes, limit });
     }
     let bytes = batch.iter().map(|change| change.bytes() as u64).sum();
-    let limit = BATCH_BYTES_MAX;
+    let limit = MAX_BATCH_BYTES;
     if bytes > limit {
         return Err(Misuse::BatchTooLong { bytes, limit });
     }
@@ -310,7 +312,7 @@ fn check_batch(batch: &[Change]) -> Result<(), Misuse> {
 }
 
 /// Whether leases are in use and their duration depends on the setting `name`.
-fn is_under_lease(settings: &Settings, name: &str) -> bool {
+fn affects_lease(settings: &Settings, name: &str) -> bool {
     let is_timing = ["tick_ms", "heartbeat_ticks", "election_ticks"].contains(&name);
     is_timing && settings.read_mode == ReadMode::Lease
 }

@@ -3,7 +3,7 @@
 //! [`AdminTracker`]: crate::admin_tracker::AdminTracker
 
 use types::{
-    action::{Action, KEY_BYTES_MAX, Misuse},
+    action::{Action, MAX_KEY_BYTES, Misuse},
     admin::{AdminError, AdminReply, AdminState},
     id::StoreId,
     scheduler::{OperatorRequest, OperatorStep, VoterChange},
@@ -11,7 +11,7 @@ use types::{
     store::{AdminCommand, AdminRequest},
 };
 
-use super::{Conductor, actions::fits};
+use super::{Conductor, actions::check_length};
 use crate::queue::Event;
 
 impl Conductor {
@@ -29,7 +29,9 @@ impl Conductor {
                 let is_valid = !voters.is_empty() && distinct.len() == voters.len();
                 is_valid.then_some(()).ok_or(Misuse::BadVoters)
             }
-            AdminCommand::Step(OperatorStep::Split { key: Some(key) }) => fits(key, KEY_BYTES_MAX),
+            AdminCommand::Step(OperatorStep::Split { key: Some(key) }) => {
+                check_length(key, MAX_KEY_BYTES)
+            }
             _ => Ok(()),
         }
     }
@@ -38,7 +40,7 @@ impl Conductor {
         self.check_scheduler()?;
         self.check_membership(request.changes_members())?;
         match request {
-            OperatorRequest::Split { key: Some(key), .. } => fits(key, KEY_BYTES_MAX),
+            OperatorRequest::Split { key: Some(key), .. } => check_length(key, MAX_KEY_BYTES),
             _ => Ok(()),
         }
     }
@@ -47,7 +49,7 @@ impl Conductor {
         if store == StoreId::SCHEDULER {
             return Err(Misuse::NoSuchStore { store });
         }
-        self.existing(store).map(drop)
+        self.require_slot(store).map(drop)
     }
 
     fn check_membership(&self, changes: bool) -> Result<(), Misuse> {

@@ -5,12 +5,12 @@ use types::io::{Delivered, Output};
 use crate::round::{Delivery, Round, StoreRequest};
 
 /// The maximum number of pooled buffers of each kind. Most rounds involve fewer stores than this.
-const POOLED_MAX: usize = 8;
+const MAX_POOLED: usize = 8;
 
 /// Empty buffers available for reuse.
 #[derive(Debug, Clone, Default)]
 pub(super) struct BufferPool {
-    #[expect(clippy::vec_box, reason = "answers come and go in their boxes")]
+    #[expect(clippy::vec_box, reason = "the boxes are what is being reused")]
     outputs: Vec<Box<Output>>,
     inputs: Vec<Vec<Delivered>>,
     deliveries: Vec<Delivery>,
@@ -30,7 +30,7 @@ impl BufferPool {
     }
 
     pub(super) fn recycle_output(&mut self, mut output: Box<Output>) {
-        if self.outputs.len() < POOLED_MAX {
+        if self.outputs.len() < MAX_POOLED {
             output.clear();
             self.outputs.push(output);
         }
@@ -40,7 +40,7 @@ impl BufferPool {
         self.deliveries = round.deliveries;
         for delivery in self.deliveries.drain(..) {
             if let StoreRequest::Handle(envelope) = delivery.request
-                && self.inputs.len() < POOLED_MAX
+                && self.inputs.len() < MAX_POOLED
             {
                 let mut inputs = envelope.inputs;
                 inputs.clear();

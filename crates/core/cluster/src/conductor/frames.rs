@@ -3,7 +3,8 @@
 use types::{
     action::OperationId,
     frame::{
-        FactFrame, Frame, Life, MessageFrame, OPERATIONS_SHOWN, OperationFrame, Pace, StoreFrame,
+        FactFrame, Frame, MAX_FRAME_OPERATIONS, MessageFrame, OperationFrame, Pace, ProcessStatus,
+        StoreFrame,
     },
     id::{RegionId, StoreId},
     sort,
@@ -14,7 +15,7 @@ use types::{
 use super::{Conductor, UI_CLIENT};
 use crate::{
     queue::Event,
-    slot::{Slot, SlotLife},
+    slot::{ProcessState, Slot},
 };
 
 impl Conductor {
@@ -32,7 +33,7 @@ impl Conductor {
             settings: self.settings,
             region: self.projection.region().unwrap_or(&self.region).clone(),
             regions: self.projection.region_frames(),
-            scheduler: self.scheduler_life(),
+            scheduler: self.scheduler_status(),
             stores: ids.into_iter().map(|id| self.store_frame(id)).collect(),
             messages: self.messages(),
             lost: self.projection.recently_lost(self.now),
@@ -46,7 +47,7 @@ impl Conductor {
             facts,
             facts_skipped,
             checks: Checks {
-                judged: self.watched().observations,
+                checked: self.invariant_counts().observations,
                 broken: self.violation().map(Violation::brief),
                 ..Checks::default()
             },
@@ -56,9 +57,9 @@ impl Conductor {
 
     /// Finds the UI client's operation that an unanswered request belongs to.
     pub(crate) fn ui_operation(&self, request: RequestId) -> Option<OperationId> {
-        let page = self.clients.get(&request.client);
-        let page = page.filter(|_| request.client == UI_CLIENT);
-        page?.unanswered.get(&request).copied()
+        let ui_client = self.clients.get(&request.client);
+        let ui_client = ui_client.filter(|_| request.client == UI_CLIENT);
+        ui_client?.unanswered.get(&request).copied()
     }
 
     /// Takes the facts since the last call, oldest first. Used by replay.
@@ -78,15 +79,15 @@ impl Conductor {
         self.projection.show(region);
     }
 
-    fn scheduler_life(&self) -> Option<Life> {
-        self.slots.get(&StoreId::SCHEDULER).map(life)
+    fn scheduler_status(&self) -> Option<ProcessStatus> {
+        self.slots.get(&StoreId::SCHEDULER).map(process_status)
     }
 
     fn store_frame(&mut self, id: StoreId) -> StoreFrame {
-        let known = self.projection.store(id, self.now);
+        let projected = self.projection.store(id, self.now);
         let slot = &self.slots[&id];
         StoreFrame {
-            life: life(slot),
+            life: process_status(slot),
             incarnation: slot.incarnation,
             disk_full: slot.is_full,
             clock_rate: slot.clock.rate(),
@@ -95,9 +96,9 @@ impl Conductor {
             writing: if slot.is_alive() {
                 slot.write.map(|write| write.cycle)
             } else {
-                known.writing
+                projected.writing
             },
-            ..known
+            ..projected
         }
     }
 
@@ -111,18 +112,18 @@ impl Conductor {
             .network
             .held_messages()
             .map(|flight| flight.frame.clone());
-        let moving = self.queue.events().filter_map(in_flight);
-        let mut messages: Vec<MessageFrame> = moving.chain(held).collect();
+        let scheduled = self.queue.events().filter_map(in_flight);
+        let mut messages: Vec<MessageFrame> = scheduled.chain(held).collect();
         sort::by_key(&mut messages, |message| (message.id, message.duplicate));
         messages
     }
 
     fn newest_operations(&self) -> Vec<OperationFrame> {
-        let page = &self.clients[&UI_CLIENT];
-        let mut newest: Vec<OperationFrame> = page
+        let ui_client = &self.clients[&UI_CLIENT];
+        let mut newest: Vec<OperationFrame> = ui_client
             .operations()
             .rev()
-            .take(OPERATIONS_SHOWN)
+            .take(MAX_FRAME_OPERATIONS)
             .cloned()
             .collect();
         newest.reverse();
@@ -130,13 +131,13 @@ impl Conductor {
     }
 }
 
-fn life(slot: &Slot) -> Life {
-    match &slot.life {
-        SlotLife::Starting(_) => Life::Starting,
-        SlotLife::Up if slot.pause.is_some() => Life::Paused,
-        SlotLife::Up if slot.late.is_some() => Life::Late,
-        SlotLife::Up => Life::Up,
-        SlotLife::Crashed => Life::Crashed,
-        SlotLife::Stopped(stop) => Life::Stopped(stop.clone()),
+fn process_status(slot: &Slot) -> ProcessStatus {
+    match &slot.state {
+        ProcessState::Starting(_) => ProcessStatus::Starting,
+        ProcessState::Up if slot.pause.is_some() => ProcessStatus::Paused,
+        ProcessState::Up if slot.late.is_some() => ProcessStatus::Late,
+        ProcessState::Up => ProcessStatus::Up,
+        ProcessState::Crashed => ProcessStatus::Crashed,
+        ProcessState::Stopped(stop) => ProcessStatus::Stopped(stop.clone()),
     }
 }

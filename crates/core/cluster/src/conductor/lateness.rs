@@ -10,9 +10,9 @@ use types::{
 
 use super::Conductor;
 use crate::{
-    queue::{Event, whole_ms},
+    queue::{Event, ceil_ms},
     recording::ExternalInput,
-    slot::{Late, Load, SlotLife},
+    slot::{Late, Load, ProcessState},
 };
 
 impl Conductor {
@@ -20,8 +20,8 @@ impl Conductor {
     /// 100 ms of real time. Its inputs are queued until it responds.
     pub fn store_late(&mut self, store: StoreId) {
         let round = self.round.as_ref();
-        let owed = round.and_then(|round| round.owed.get(&store));
-        if owed.is_none_or(|owed| owed.output.is_some()) {
+        let pending = round.and_then(|round| round.pending.get(&store));
+        if pending.is_none_or(|pending| pending.output.is_some()) {
             return;
         }
         self.record(ExternalInput::StoreLate(store));
@@ -34,14 +34,14 @@ impl Conductor {
     /// `false` if the store was not late.
     pub fn late_output(&mut self, store: StoreId, output: Box<Output>) -> bool {
         let late = self.slots.get(&store).and_then(|slot| slot.late.as_ref());
-        if late.is_none_or(|late| late.answer.is_some()) {
+        if late.is_none_or(|late| late.output_event.is_some()) {
             return false;
         }
-        self.record(ExternalInput::LateAnswer(store));
-        let due = whole_ms(self.now);
-        let key = self.queue.push(due, Event::LateAnswer { store, output });
+        self.record(ExternalInput::LateOutput(store));
+        let due = ceil_ms(self.now);
+        let key = self.queue.push(due, Event::LateOutput { store, output });
         if let Some(late) = &mut self.slot(store).late {
-            late.answer = Some(key);
+            late.output_event = Some(key);
         }
         true
     }
@@ -55,13 +55,13 @@ impl Conductor {
         let open = slot.write.filter(|write| write.cycle == cycle);
         if open.is_some_and(|write| write.due.is_none() && !write.fails) {
             self.record(ExternalInput::DiskDone(store, cycle));
-            let due = whole_ms(self.now);
+            let due = ceil_ms(self.now);
             let key = self.queue.push(due, Event::Durable { store, cycle });
             if let Some(write) = &mut self.slot(store).write {
                 write.due = Some(key);
             }
         }
-        self.really_durable.insert((store, cycle));
+        self.completed_writes.insert((store, cycle));
     }
 
     /// Lets the clock advance past a pending write. Call this after waiting 100 ms of real time.
@@ -74,7 +74,7 @@ impl Conductor {
         else {
             return;
         };
-        if self.really_durable.contains(&(store, cycle)) {
+        if self.completed_writes.contains(&(store, cycle)) {
             return;
         }
         self.record(ExternalInput::DiskLate(store, cycle));
@@ -93,14 +93,14 @@ impl Conductor {
         let Some(slot) = self.slots.get(&store) else {
             return;
         };
-        let SlotLife::Starting(load) = slot.life else {
+        let ProcessState::Starting(load) = slot.state else {
             return;
         };
         if matches!(load, Load::Due { loaded: true, .. } | Load::Booting) {
             return;
         }
         assert!(
-            slot.image_known || image.is_some(),
+            slot.is_image_recorded || image.is_some(),
             "{store} loads for the first time in this segment, so its image is needed"
         );
         self.record(ExternalInput::Loaded {
@@ -109,60 +109,60 @@ impl Conductor {
             image,
         });
         self.notify_monitor(|invariant_monitor, moment| {
-            invariant_monitor.loaded(moment, store, last_cycle);
+            invariant_monitor.on_loaded(moment, store, last_cycle);
         });
         let boot = match load {
             Load::Due { boot, .. } => boot,
-            _ => self.queue.push(whole_ms(self.now), Event::Boot { store }),
+            _ => self.queue.push(ceil_ms(self.now), Event::Boot { store }),
         };
         let slot = self.slot(store);
-        slot.image_known = true;
-        slot.life = SlotLife::Starting(Load::Due { boot, loaded: true });
+        slot.is_image_recorded = true;
+        slot.state = ProcessState::Starting(Load::Due { boot, loaded: true });
     }
 
     /// Whether `store` is waiting for its disk to load. The first load in a segment also needs a
     /// disk image; `image` indicates whether the caller has one. Used by replay.
-    pub(crate) fn wants_load(&self, store: StoreId, image: bool) -> bool {
+    pub(crate) fn is_awaiting_load(&self, store: StoreId, image: bool) -> bool {
         self.slots.get(&store).is_some_and(|slot| {
             matches!(
-                slot.life,
-                SlotLife::Starting(Load::Due { loaded: false, .. } | Load::Late)
-            ) && (slot.image_known || image)
+                slot.state,
+                ProcessState::Starting(Load::Due { loaded: false, .. } | Load::Late)
+            ) && (slot.is_image_recorded || image)
         })
     }
 
     /// Lets the clock advance while a starting store is still loading its disk.
     pub fn load_late(&mut self, store: StoreId) {
-        let life = self.slots.get(&store).map(|slot| &slot.life);
-        if let Some(&SlotLife::Starting(Load::Due {
+        let state = self.slots.get(&store).map(|slot| &slot.state);
+        if let Some(&ProcessState::Starting(Load::Due {
             boot,
             loaded: false,
-        })) = life
+        })) = state
         {
             self.record(ExternalInput::LoadLate(store));
             self.queue.remove(boot);
-            self.slot(store).life = SlotLife::Starting(Load::Late);
+            self.slot(store).state = ProcessState::Starting(Load::Late);
         }
     }
 
     /// Reports that a starting store failed to load its disk.
     pub fn load_failed(&mut self, store: StoreId, stop: Stop) {
-        let life = self.slots.get(&store).map(|slot| &slot.life);
-        if matches!(life, Some(SlotLife::Starting(_))) {
+        let state = self.slots.get(&store).map(|slot| &slot.state);
+        if matches!(state, Some(ProcessState::Starting(_))) {
             self.record(ExternalInput::LoadFailed(store, stop.clone()));
             self.cancel_pending_output(store);
-            self.stopped(store, stop);
+            self.on_stop(store, stop);
             self.close_if_complete();
         }
     }
 
     /// Reports that a store's process exited on its own, for example because it panicked.
-    pub fn died(&mut self, store: StoreId, stop: Stop) {
+    pub fn on_process_exit(&mut self, store: StoreId, stop: Stop) {
         if self.slots.get(&store).is_some_and(super::Slot::is_alive) {
             self.record_output(store);
-            self.record(ExternalInput::Died(store, stop.clone()));
+            self.record(ExternalInput::Exited(store, stop.clone()));
             self.cancel_pending_output(store);
-            self.stopped(store, stop);
+            self.on_stop(store, stop);
             self.close_if_complete();
         }
     }
@@ -171,29 +171,31 @@ impl Conductor {
     /// process.
     pub(super) fn record_output(&mut self, store: StoreId) {
         let round = self.round.as_ref();
-        let owed = round.and_then(|round| round.owed.get(&store));
-        let Some(owed) = owed else { return };
-        let Some(output) = &owed.output else { return };
+        let pending = round.and_then(|round| round.pending.get(&store));
+        let Some(pending) = pending else { return };
+        let Some(output) = &pending.output else {
+            return;
+        };
         // The monitor must see the output before the exit of the process that produced it.
         if let Some(invariant_monitor) = &mut self.invariant_monitor {
-            let (at, event) = (self.now, owed.event);
+            let (at, event) = (self.now, pending.event);
             invariant_monitor.on_output(Moment { at, event }, store, output);
         }
-        self.record(ExternalInput::AnswerCame(store));
+        self.record(ExternalInput::OutputReceived(store));
     }
 
     /// Stops waiting for a store's output. An output that has already arrived is kept.
     pub(super) fn cancel_pending_output(&mut self, store: StoreId) {
         let round = self.round.as_ref();
-        let owed = round.and_then(|round| round.owed.get(&store));
-        if owed.is_some_and(|owed| owed.output.is_none()) {
+        let pending = round.and_then(|round| round.pending.get(&store));
+        if pending.is_some_and(|pending| pending.output.is_none()) {
             self.remove_pending_output(store);
         }
     }
 
     fn remove_pending_output(&mut self, store: StoreId) {
         if let Some(round) = &mut self.round {
-            round.owed.remove(&store);
+            round.pending.remove(&store);
         }
     }
 }

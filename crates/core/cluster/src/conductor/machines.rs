@@ -11,9 +11,9 @@ use types::{
 
 use super::{Conductor, PlannedCrash};
 use crate::{
-    queue::{Event, after_ms, whole_ms},
+    queue::{Event, after_ms, ceil_ms},
     round::HostEffect,
-    slot::{Pause, Slot, SlotLife},
+    slot::{Pause, ProcessState, Slot},
 };
 
 impl Conductor {
@@ -22,32 +22,32 @@ impl Conductor {
         match *fault {
             Action::Pause { store } => self.slot(store).pause = Some(Pause::default()),
             Action::Resume { store } => self.resume_store(store),
-            Action::Drift { store, rate } => self.drift(store, rate),
+            Action::Drift { store, rate } => self.set_clock_rate(store, rate),
             Action::FillDisk { store, full } => self.fill_disk(store, full),
             Action::CorruptRow { store, nth } => {
                 self.effects.push(HostEffect::Corrupt { store, nth });
             }
             Action::StallDisk { store } => {
                 let until = after_ms(self.now, DISK_STALL_MS);
-                let slot = self.slots.get_mut(&store).expect("a store has a slot");
+                let slot = self.slots.get_mut(&store).expect("unknown store");
                 slot.stall_disk(until, &mut self.queue);
             }
             Action::CrashAt { store, moment } => {
                 self.slot(store).planned_crash = moment.map(PlannedCrash::new);
             }
-            _ => unreachable!("{fault:?} is no fault of a machine"),
+            _ => unreachable!("not a machine fault: {fault:?}"),
         }
     }
 
     /// Schedules the end of a pause for the next whole millisecond.
     pub(super) fn resume_store(&mut self, store: StoreId) {
-        let due = whole_ms(self.now);
-        let ends = self.queue.push(due, Event::Resumed { store });
+        let due = ceil_ms(self.now);
+        let resume_event = self.queue.push(due, Event::Resumed { store });
         let before = self
             .slot(store)
             .pause
             .as_mut()
-            .and_then(|pause| pause.ends.replace(ends));
+            .and_then(|pause| pause.resume_event.replace(resume_event));
         if let Some(before) = before {
             self.queue.remove(before);
         }
@@ -68,7 +68,7 @@ impl Conductor {
     }
 
     /// Changes the rate of a store's clock and reschedules its timer accordingly.
-    pub(super) fn drift(&mut self, store: StoreId, rate: ClockRate) {
+    pub(super) fn set_clock_rate(&mut self, store: StoreId, rate: ClockRate) {
         let now = self.now;
         let slot = self.slot(store);
         slot.clock.set_rate(rate, now);
@@ -85,7 +85,7 @@ impl Conductor {
         let failed = self.slots[&store].write.filter(|write| write.fails);
         if let (Some(write), false) = (failed, full) {
             let due = self.draw_disk_due();
-            let slot = self.slots.get_mut(&store).expect("a store has a slot");
+            let slot = self.slots.get_mut(&store).expect("unknown store");
             slot.write = None;
             slot.open_write(write.cycle, due, &mut self.queue);
         }
@@ -107,33 +107,33 @@ impl Conductor {
                 replacement
             }
         };
-        let old = self.slots.remove(&store).expect("a store has a slot");
-        let lives = if replacement == store {
+        let old = self.slots.remove(&store).expect("unknown store");
+        let incarnation = if replacement == store {
             old.incarnation
         } else {
             Incarnation::ZERO
         };
         let slot = Slot {
-            image_known: old.image_known && replacement == store,
+            is_image_recorded: old.is_image_recorded && replacement == store,
             is_full: old.is_full,
             clock: old.clock,
-            ..Slot::new(replacement, lives, SlotLife::Crashed)
+            ..Slot::new(replacement, incarnation, ProcessState::Crashed)
         };
         self.slots.insert(replacement, slot);
         self.network.rename(store, replacement);
         self.deliver_unclogged();
-        self.projection.wiped(store, replacement);
+        self.projection.on_wipe(store, replacement);
         self.effects.push(HostEffect::Wipe { store, replacement });
         let due = self.draw_disk_due();
-        self.start_at(replacement, due);
+        self.start_store(replacement, due);
         replacement
     }
 
     /// Notifies the scheduler that a store was removed (PD's `store delete`). Otherwise, the
     /// scheduler would keep placing replicas on it until its heartbeats time out.
     fn report_store_removal(&mut self, store: StoreId) {
-        let has_moves = !self.settings.dialect().fixed_membership;
-        if self.settings.scheduler && has_moves {
+        let can_move_peers = !self.settings.dialect().fixed_membership;
+        if self.settings.scheduler && can_move_peers {
             let request = Box::new(OperatorRequest::TakeOffline { store });
             self.push_with_client_latency(Event::Operator { id: None, request });
         }
@@ -143,13 +143,13 @@ impl Conductor {
     pub(super) fn add_store(&mut self) -> StoreId {
         let store = self.next_store;
         self.next_store = store.next();
-        let slot = Slot::new(store, Incarnation::ZERO, SlotLife::Crashed);
+        let slot = Slot::new(store, Incarnation::ZERO, ProcessState::Crashed);
         self.slots.insert(store, slot);
         self.network.join(store);
         let replacement = store;
         self.effects.push(HostEffect::Wipe { store, replacement });
         let due = self.draw_disk_due();
-        self.start_at(store, due);
+        self.start_store(store, due);
         store
     }
 
@@ -157,7 +157,7 @@ impl Conductor {
     pub(super) fn remove_store(&mut self, store: StoreId) {
         self.cancel_pending_output(store);
         if self.slots[&store].is_alive() {
-            self.end_process(store, SlotLife::Crashed);
+            self.end_process(store, ProcessState::Crashed);
         }
         self.slots.remove(&store);
         self.report_store_removal(store);
@@ -172,7 +172,7 @@ impl Conductor {
 
 /// When a timer for the store's time `at` fires, rounded up to a whole millisecond. This is at
 /// least 1 ms after `now`, so that timers set in the past cannot stall virtual time.
-pub(super) fn wake_due(clock: &StoreClock, now: VirtualTime, at: StoreTime) -> VirtualTime {
-    let soonest = whole_ms(now.plus(US_PER_MS));
-    whole_ms(clock.shows(at)).max(soonest)
+pub(super) fn wake_time(clock: &StoreClock, now: VirtualTime, at: StoreTime) -> VirtualTime {
+    let earliest = ceil_ms(now.plus(US_PER_MS));
+    ceil_ms(clock.virtual_time_at(at)).max(earliest)
 }

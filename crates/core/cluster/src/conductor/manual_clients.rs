@@ -29,7 +29,7 @@ pub enum ClientInput {
         operation: OperationId,
     },
     /// A call to [`Conductor::set_client_loss`], with the loss rate in thousandths.
-    Lose(u64),
+    SetLoss(u64),
 }
 
 /// Loss of requests and replies between clients and stores.
@@ -43,7 +43,7 @@ impl Conductor {
     /// Drops `permille` thousandths of client requests and replies, like the unreliable network in
     /// MIT 6.824. A hash of the request ID determines which are dropped.
     pub fn set_client_loss(&mut self, permille: u64) {
-        self.record(ExternalInput::Client(ClientInput::Lose(permille)));
+        self.record(ExternalInput::Client(ClientInput::SetLoss(permille)));
         let lost = self.lost_client_messages();
         self.client_loss = Some(ClientLoss { permille, lost });
     }
@@ -55,12 +55,12 @@ impl Conductor {
     }
 
     /// Decides whether to drop a request or its reply.
-    pub(super) fn loses(&mut self, request: RequestId, is_answer: bool) -> bool {
+    pub(super) fn drops_client_message(&mut self, request: RequestId, is_reply: bool) -> bool {
         let seed = self.settings.seed;
         let Some(loss) = &mut self.client_loss else {
             return false;
         };
-        let drawn = codec::hash_of(&(seed, request, is_answer)) % 1_000;
+        let drawn = codec::hash_of(&(seed, request, is_reply)) % 1_000;
         let is_lost = drawn < loss.permille;
         loss.lost += u64::from(is_lost);
         is_lost
@@ -71,16 +71,16 @@ impl Conductor {
     /// # Errors
     ///
     /// Returns [`Misuse`] if the command is invalid, which can happen in a corrupt recording.
-    pub(crate) fn repeat(&mut self, input: ClientInput) -> Result<(), Misuse> {
+    pub(crate) fn replay_client_input(&mut self, input: ClientInput) -> Result<(), Misuse> {
         match input {
             ClientInput::Drive {
                 client,
                 command,
                 via,
             } => {
-                let asked = command.clone();
+                let submitted = command.clone();
                 self.check(&Action::Submit {
-                    command: asked,
+                    command: submitted,
                     via,
                 })?;
                 self.drive_via(client, command, via);
@@ -88,7 +88,7 @@ impl Conductor {
             ClientInput::AllowAnyStore { client, operation } => {
                 self.allow_any_store(client, operation);
             }
-            ClientInput::Lose(permille) => self.set_client_loss(permille),
+            ClientInput::SetLoss(permille) => self.set_client_loss(permille),
         }
         Ok(())
     }
@@ -114,11 +114,11 @@ impl Conductor {
         let region = self.region.clone();
         self.clients.entry(client).or_insert_with(|| {
             let mut client = Client::new(client, region, None);
-            client.record();
+            client.enable_history();
             client
         });
         let operation = self.with_client(client, |client, ctx| client.submit(command, via, ctx));
-        operation.expect("the client is there")
+        operation.expect("the client exists")
     }
 
     /// Allows an operation to be sent to any store instead of only the one in `via`.

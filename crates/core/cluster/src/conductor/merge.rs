@@ -3,7 +3,7 @@
 use invariants::Moment;
 use types::{
     disk::DiskWrite,
-    event::{EventId, MadeBy},
+    event::{EventId, OutputId},
     fingerprint,
     frame::LoggedOperation,
     id::{Incarnation, StoreId},
@@ -15,19 +15,19 @@ use types::{
     view::FactBody,
 };
 
-use super::{Conductor, machines::wake_due};
+use super::{Conductor, machines::wake_time};
 use crate::{
     network::{Sent, draw_client_latency},
-    queue::{Event, after_ms, whole_ms},
+    queue::{Event, after_ms, ceil_ms},
     round::HostEffect,
-    slot::{SlotLife, Timer},
+    slot::{ProcessState, Timer},
 };
 
 /// Hashes an output without its facts. Facts are only diagnostic, so later versions can report more
 /// of them without breaking old recordings.
 fn hash_without_facts(output: &mut Output) -> u64 {
     let facts = std::mem::take(&mut output.facts);
-    let hash = fingerprint::of(output);
+    let hash = fingerprint::hash(output);
     output.facts = facts;
     hash
 }
@@ -35,7 +35,7 @@ fn hash_without_facts(output: &mut Output) -> u64 {
 impl Conductor {
     /// Applies a store's output, deriving message IDs from `event`. If the process has since
     /// exited, its messages are still sent, but its write and timer are ignored.
-    pub(super) fn merge(
+    pub(super) fn merge_output(
         &mut self,
         store: StoreId,
         incarnation: Incarnation,
@@ -45,20 +45,20 @@ impl Conductor {
         let hash = hash_without_facts(&mut output);
         self.run_hash = fingerprint::chain(self.run_hash, &hash);
         if let Some(recorder) = &mut self.recorder {
-            recorder.answer(event, store, hash);
+            recorder.record_output(event, store, hash);
         }
         // The store may have been wiped since it produced this output.
         let slot = self.slots.get(&store);
         let clock = slot.map(|slot| slot.clock).unwrap_or_default();
-        let lives = slot.is_some_and(|slot| slot.incarnation == incarnation && slot.is_alive());
+        let is_alive = slot.is_some_and(|slot| slot.incarnation == incarnation && slot.is_alive());
         // Once the monitor has seen a process exit, it must not see further output from it.
-        if lives && let Some(invariant_monitor) = &mut self.invariant_monitor {
+        if is_alive && let Some(invariant_monitor) = &mut self.invariant_monitor {
             let at = self.now;
             invariant_monitor.on_output(Moment { at, event }, store, &output);
         }
-        let crashes = lives && self.reaches_crash_moment(store, &output);
+        let crashes = is_alive && self.reaches_crash_moment(store, &output);
         for (nth, message) in (0..).zip(output.messages.drain(..)) {
-            self.send(message, MadeBy { event, nth });
+            self.send(message, OutputId { event, nth });
         }
         for reply in output.replies.drain(..) {
             self.send_reply(store, reply);
@@ -77,53 +77,53 @@ impl Conductor {
                 && let Some(operation) = self.ui_operation(request)
             {
                 let region = fact.region;
-                self.projection.logged(LoggedOperation {
+                self.projection.on_logged(LoggedOperation {
                     operation,
                     region,
                     at,
                 });
             }
-            self.projection.fact(store, &clock, self.now, fact);
+            self.projection.on_fact(store, &clock, self.now, fact);
         }
-        if lives {
+        if is_alive {
             self.update_slot(store, event, &mut output);
         }
         if crashes && self.slots[&store].is_alive() {
             self.crash_as_planned(store);
         }
-        self.spare.recycle_output(output);
+        self.buffers.recycle_output(output);
     }
 
     /// Starts an output's write and sets its timer, or ends the process if the store stopped.
     fn update_slot(&mut self, store: StoreId, event: EventId, output: &mut Output) {
         if let Some(stop) = output.stop.take() {
-            self.stopped(store, stop);
+            self.on_stop(store, stop);
             return;
         }
-        self.slot(store).life = SlotLife::Up;
+        self.slot(store).state = ProcessState::Up;
         if let Some(write) = &output.write {
             self.open_write(store, write);
         }
         self.set_timer(store, output.wake_at, event);
     }
 
-    fn send(&mut self, message: StoreMessage, id: MadeBy) {
-        self.projection.occurred(Until {
+    fn send(&mut self, message: StoreMessage, id: OutputId) {
+        self.projection.check_stop_event(Until {
             event: UntilEvent::Sent(message.body.kind()),
             store: Some(message.from.store),
             region: Some(message.region),
         });
         let (now, settings) = (self.now, &self.settings);
         match self.network.send(message, id, now, settings, &mut self.rng) {
-            Sent::Flying(first, second) => {
-                self.counter.sent(&first.frame, now, settings);
+            Sent::InFlight(first, second) => {
+                self.counter.on_sent(&first.frame, now, settings);
                 for flight in std::iter::once(first).chain(second) {
                     let due = flight.frame.due;
                     self.queue.push(due, Event::Message(flight));
                 }
             }
             Sent::Waiting => {}
-            Sent::Lost(frame, reason) => self.lose(*frame, reason),
+            Sent::Lost(frame, reason) => self.drop_message(*frame, reason),
         }
     }
 
@@ -146,7 +146,7 @@ impl Conductor {
                 self.push_with_client_latency(Event::ToScheduler { from, message });
             } else if let Some(message) = self.ids.respond(message) {
                 let (to, message) = (from, Box::new(message));
-                let due = whole_ms(self.now);
+                let due = ceil_ms(self.now);
                 self.queue.push(due, Event::FromScheduler { to, message });
             }
         }
@@ -163,22 +163,22 @@ impl Conductor {
 
     fn open_write(&mut self, store: StoreId, write: &DiskWrite) {
         let (cycle, due) = (write.cycle, self.draw_disk_due());
-        self.counter.writes(write, due.since(self.now));
-        let slot = self.slots.get_mut(&store).expect("a store has a slot");
+        self.counter.on_write(write, due.since(self.now));
+        let slot = self.slots.get_mut(&store).expect("unknown store");
         slot.open_write(cycle, due, &mut self.queue);
     }
 
     pub(super) fn set_timer(&mut self, store: StoreId, wake_at: Option<StoreTime>, event: EventId) {
         let now = self.now;
-        let slot = self.slots.get_mut(&store).expect("a store has a slot");
-        let due = wake_at.map(|at| wake_due(&slot.clock, now, at));
+        let slot = self.slots.get_mut(&store).expect("unknown store");
+        let due = wake_at.map(|at| wake_time(&slot.clock, now, at));
         if slot.timer.map(|timer| timer.key.due) == due {
             return;
         }
         if let Some(timer) = slot.timer {
             self.queue.remove(timer.key);
         }
-        let drifts = due.is_some() && slot.clock.rate() != ClockRate::TRUE;
+        let drifts = due.is_some() && slot.clock.rate() != ClockRate::NORMAL;
         self.counter.fault_counts.drifted += u64::from(drifts);
         slot.timer = wake_at.zip(due).map(|(at, due)| Timer {
             key: self.queue.push(due, Event::Wake { store }),
@@ -188,19 +188,21 @@ impl Conductor {
     }
 
     /// Handles a store that stopped itself or whose process died.
-    pub(super) fn stopped(&mut self, store: StoreId, stop: Stop) {
-        self.end_process(store, SlotLife::Stopped(stop));
+    pub(super) fn on_stop(&mut self, store: StoreId, stop: Stop) {
+        self.end_process(store, ProcessState::Stopped(stop));
     }
 
     /// Ends the process of a store. Messages that it has already sent still arrive.
-    pub(super) fn end_process(&mut self, store: StoreId, life: SlotLife) {
-        let slot = self.slots.get_mut(&store).expect("a store has a slot");
-        let cut_off = slot.write.map(|write| write.cycle);
-        slot.end(life, &mut self.queue);
-        self.really_durable.retain(|(other, _)| *other != store);
-        self.projection.ended(store, cut_off);
+    pub(super) fn end_process(&mut self, store: StoreId, state: ProcessState) {
+        let slot = self.slots.get_mut(&store).expect("unknown store");
+        let pending_write = slot.write.map(|write| write.cycle);
+        slot.end(state, &mut self.queue);
+        self.completed_writes.retain(|(other, _)| *other != store);
+        self.projection.on_process_end(store, pending_write);
         self.admin.on_process_end(store, self.now);
-        self.notify_monitor(|invariant_monitor, moment| invariant_monitor.ended(moment, store));
+        self.notify_monitor(|invariant_monitor, moment| {
+            invariant_monitor.on_process_end(moment, store)
+        });
         self.effects.push(HostEffect::Crash { store });
     }
 }
@@ -214,16 +216,16 @@ mod tests {
     #[test]
     fn facts_do_not_affect_run_hash() {
         let mut output = Output::default();
-        let silent = hash_without_facts(&mut output);
+        let hash_before = hash_without_facts(&mut output);
         output.facts.push(Fact {
             cause: EventId::default(),
             waited_for: None,
             region: RegionId::new(1),
             body: FactBody::TimerStopped,
         });
-        assert_eq!(hash_without_facts(&mut output), silent);
-        assert_eq!(output.facts.len(), 1, "the facts are still there");
+        assert_eq!(hash_without_facts(&mut output), hash_before);
+        assert_eq!(output.facts.len(), 1, "facts should be preserved");
         output.wake_at = Some(StoreTime::new(1));
-        assert_ne!(hash_without_facts(&mut output), silent);
+        assert_ne!(hash_without_facts(&mut output), hash_before);
     }
 }

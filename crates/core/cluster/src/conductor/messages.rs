@@ -1,24 +1,24 @@
 //! Per-link `LinkPlan` overrides and user actions on individual messages.
 
 use types::{
-    action::{DELAY_MS_MAX, MessageAction, Misuse},
-    frame::{Holder, LossReason, MessageFrame},
+    action::{MAX_DELAY_MS, MessageAction, Misuse},
+    frame::{HoldReason, LossReason, MessageFrame},
     id::StoreId,
     link::LinkPlan,
 };
 
 use super::Conductor;
-use crate::queue::{Event, Flight, MessageKey, after_ms, whole_ms};
+use crate::queue::{Event, Flight, MessageKey, after_ms, ceil_ms};
 
 impl Conductor {
     /// Records a lost message for statistics and display.
-    pub(super) fn lose(&mut self, frame: MessageFrame, reason: LossReason) {
+    pub(super) fn drop_message(&mut self, frame: MessageFrame, reason: LossReason) {
         if reason == LossReason::Cut {
             let by_cut = self.network.is_partitioned(frame.from, frame.to);
-            self.counter.blocked(by_cut);
+            self.counter.on_blocked(by_cut);
         }
-        self.network.lost(reason);
-        self.projection.lost(frame, self.now, reason);
+        self.network.count_loss(reason);
+        self.projection.on_lost(frame, self.now, reason);
     }
 
     pub(super) fn check_link(
@@ -27,8 +27,8 @@ impl Conductor {
         to: StoreId,
         plan: Option<&LinkPlan>,
     ) -> Result<(), Misuse> {
-        self.existing(from)?;
-        self.existing(to)?;
+        self.require_slot(from)?;
+        self.require_slot(to)?;
         if from == to {
             return Err(Misuse::NoSuchLink { store: from });
         }
@@ -40,7 +40,7 @@ impl Conductor {
         self.network.set_plan((from, to), plan);
         if self.network.is_clogged(from, to) {
             for flight in self.queue.take_link(from, to) {
-                self.network.keep(flight, self.now);
+                self.network.hold_on_link(flight, self.now);
             }
         }
         self.deliver_unclogged();
@@ -52,10 +52,10 @@ impl Conductor {
         for flight in self.network.release_unclogged(self.now, &self.settings) {
             self.schedule_message(flight);
         }
-        for way in self.network.faster_links(self.now, &self.settings) {
-            let mut flights = self.queue.take_link(way.0, way.1);
+        for link in self.network.faster_links(self.now, &self.settings) {
+            let mut flights = self.queue.take_link(link.0, link.1);
             let (now, settings) = (self.now, &self.settings);
-            self.network.reschedule(way, &mut flights, now, settings);
+            self.network.reschedule(link, &mut flights, now, settings);
             for flight in flights {
                 self.schedule_message(flight);
             }
@@ -65,7 +65,7 @@ impl Conductor {
     /// Schedules a message for delivery, or holds it if its link is clogged.
     fn schedule_message(&mut self, mut flight: Flight) {
         if self.is_clogged(&flight) {
-            self.network.keep(flight, self.now);
+            self.network.hold_on_link(flight, self.now);
         } else {
             flight.frame.held = None;
             let due = flight.frame.due;
@@ -79,28 +79,28 @@ impl Conductor {
     }
 
     /// Finds an undelivered message, whether held or in flight.
-    fn find_message(&self, name: MessageKey) -> Option<&Flight> {
-        let flying = || self.queue.find(name).map(|(_, flight)| flight);
-        self.network.find(name).or_else(flying)
+    fn find_message(&self, key: MessageKey) -> Option<&Flight> {
+        let in_flight = || self.queue.find(key).map(|(_, flight)| flight);
+        self.network.find(key).or_else(in_flight)
     }
 
     pub(super) fn check_message(
         &self,
-        name: MessageKey,
+        key: MessageKey,
         action: MessageAction,
     ) -> Result<(), Misuse> {
-        let (id, duplicate) = name;
-        let flight = self.find_message(name);
+        let (id, duplicate) = key;
+        let flight = self.find_message(key);
         let flight = flight.ok_or(Misuse::NoSuchMessage { id })?;
         let held = flight.frame.held;
-        let in_hand = held.is_some_and(|held| held.by == Holder::Hand);
+        let is_held_by_user = held.is_some_and(|held| held.by == HoldReason::User);
         match action {
-            MessageAction::Hold | MessageAction::Delay { .. } if in_hand => {
+            MessageAction::Hold | MessageAction::Delay { .. } if is_held_by_user => {
                 Err(Misuse::MessageHeld { id })
             }
-            MessageAction::Release if !in_hand => Err(Misuse::MessageNotHeld { id }),
-            MessageAction::Delay { ms } if !(1..=DELAY_MS_MAX).contains(&ms) => {
-                let limit = DELAY_MS_MAX;
+            MessageAction::Release if !is_held_by_user => Err(Misuse::MessageNotHeld { id }),
+            MessageAction::Delay { ms } if !(1..=MAX_DELAY_MS).contains(&ms) => {
+                let limit = MAX_DELAY_MS;
                 Err(Misuse::BadDelay { ms, limit })
             }
             MessageAction::Double if self.find_message((id, !duplicate)).is_some() => {
@@ -111,31 +111,31 @@ impl Conductor {
     }
 
     /// Executes an action that [`Conductor::check_message`] has validated.
-    pub(super) fn handle_message(&mut self, name: MessageKey, action: MessageAction) {
+    pub(super) fn handle_message(&mut self, key: MessageKey, action: MessageAction) {
         self.network.counts.by_hand += 1;
         if action == MessageAction::Double {
-            if let Some(flight) = self.find_message(name) {
+            if let Some(flight) = self.find_message(key) {
                 let copy = self.duplicate_of(flight);
-                self.counter.handled(copy.name());
+                self.counter.exclude(copy.message_key());
                 self.schedule_message(copy);
             }
             return;
         }
-        let Some(mut flight) = self.take_message(name) else {
+        let Some(mut flight) = self.take_message(key) else {
             return;
         };
-        self.counter.handled(name);
+        self.counter.exclude(key);
         match action {
             MessageAction::Hold => self.network.hold(flight, self.now),
             MessageAction::Release => {
                 if !self.is_clogged(&flight) {
-                    flight.frame.due = whole_ms(self.now);
+                    flight.frame.due = ceil_ms(self.now);
                 }
                 self.schedule_message(flight);
             }
             MessageAction::Drop => {
                 flight.frame.held = None;
-                self.lose(flight.frame, LossReason::Hand);
+                self.drop_message(flight.frame, LossReason::User);
             }
             MessageAction::Delay { ms } => {
                 flight.frame.due = after_ms(flight.frame.due, ms);
@@ -145,12 +145,12 @@ impl Conductor {
         }
     }
 
-    fn take_message(&mut self, name: MessageKey) -> Option<Flight> {
-        if let Some(flight) = self.network.take(name) {
+    fn take_message(&mut self, key: MessageKey) -> Option<Flight> {
+        if let Some(flight) = self.network.take(key) {
             return Some(flight);
         }
-        let (place, _) = self.queue.find(name)?;
-        match self.queue.remove(place) {
+        let (position, _) = self.queue.find(key)?;
+        match self.queue.remove(position) {
             Some(Event::Message(flight)) => Some(*flight),
             _ => None,
         }
@@ -159,9 +159,9 @@ impl Conductor {
     /// Creates a duplicate of `flight`, sent now with the same latency.
     fn duplicate_of(&self, flight: &Flight) -> Flight {
         let mut copy = flight.clone();
-        let takes = flight.frame.due.since(flight.frame.sent);
+        let latency_us = flight.frame.due.since(flight.frame.sent);
         copy.frame.sent = self.now;
-        copy.frame.due = whole_ms(self.now.plus(takes));
+        copy.frame.due = ceil_ms(self.now.plus(latency_us));
         copy.frame.duplicate = !flight.frame.duplicate;
         copy.frame.held = None;
         copy

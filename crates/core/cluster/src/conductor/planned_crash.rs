@@ -14,8 +14,8 @@ use types::{
 
 use super::Conductor;
 use crate::{
-    fault_counts::{installs, writes_entries},
-    slot::SlotLife,
+    fault_counts::{installs_snapshot, writes_entries},
+    slot::ProcessState,
 };
 
 /// A crash that happens the next time the store reaches `moment`.
@@ -37,7 +37,7 @@ impl PlannedCrash {
         }
     }
 
-    fn follow(&mut self, output: &Output) {
+    fn observe(&mut self, output: &Output) {
         for fact in &output.facts {
             match &fact.body {
                 FactBody::Raft(RaftFact::Appended { entries, .. }) => {
@@ -45,8 +45,8 @@ impl PlannedCrash {
                     self.uncommitted = self.uncommitted.or(last);
                 }
                 FactBody::Raft(RaftFact::Committed { to, .. }) => {
-                    let is_it = |last: &mut (_, _)| last.0 == fact.region && last.1 <= *to;
-                    self.is_writing &= self.uncommitted.take_if(is_it).is_none()
+                    let is_committed = |last: &mut (_, _)| last.0 == fact.region && last.1 <= *to;
+                    self.is_writing &= self.uncommitted.take_if(is_committed).is_none()
                         || self.moment != CrashMoment::AfterAppend;
                 }
                 _ => {}
@@ -56,7 +56,7 @@ impl PlannedCrash {
             self.is_writing = match self.moment {
                 CrashMoment::BeforeVote => false,
                 CrashMoment::AfterAppend => self.uncommitted.is_some() && writes_entries(write),
-                CrashMoment::InSnapshot => installs(write),
+                CrashMoment::InSnapshot => installs_snapshot(write),
             };
         }
     }
@@ -95,7 +95,7 @@ impl Conductor {
     pub(super) fn reaches_crash_moment(&mut self, store: StoreId, output: &Output) -> bool {
         let slot = self.slot(store);
         if let Some(planned) = &mut slot.planned_crash {
-            planned.follow(output);
+            planned.observe(output);
         }
         slot.crashes_at_vote && has_voted(output)
     }
@@ -108,8 +108,9 @@ impl Conductor {
 
     pub(super) fn crash_as_planned(&mut self, store: StoreId) {
         if let Some(PlannedCrash { moment, .. }) = self.slot(store).planned_crash.take() {
-            self.projection.crashed(store, moment, self.now, self.event);
+            self.projection
+                .on_planned_crash(store, moment, self.now, self.event);
         }
-        self.end_process(store, SlotLife::Crashed);
+        self.end_process(store, ProcessState::Crashed);
     }
 }

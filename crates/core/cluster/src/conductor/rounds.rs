@@ -6,7 +6,7 @@ use types::{
     admin::AdminError,
     event::EventId,
     fingerprint,
-    frame::{LossReason, Owed},
+    frame::{LossReason, PendingIo},
     id::{Cycle, StoreId},
     io::{Delivered, Envelope, Input, Output},
     scheduler::{FromScheduler, ToScheduler},
@@ -14,13 +14,13 @@ use types::{
     time::VirtualTime,
 };
 
-use super::{Conductor, OpenRound, OwedAnswer};
+use super::{Conductor, OpenRound, PendingOutput};
 use crate::{
     network::draw_client_latency,
     queue::{Event, Flight, Key, after_ms},
     recording::ExternalInput,
     round::{Delivery, Next, Round, StoreRequest},
-    slot::{Load, Slot, SlotLife},
+    slot::{Load, ProcessState, Slot},
 };
 
 /// The request for one store in the new round.
@@ -40,7 +40,7 @@ impl Conductor {
         match self.queue.first() {
             Some((key, _)) if key.due <= until => {
                 let last = self.queue.last_at(key.due).unwrap_or(key);
-                self.take(last)
+                self.process_events(last)
             }
             first => {
                 let next_at = first.map(|(key, _)| key.due);
@@ -59,11 +59,11 @@ impl Conductor {
         let Some((key, _)) = self.queue.first() else {
             return Next::Idle { next_at: None };
         };
-        let held = self.held_by(key);
-        if held.is_empty() {
+        let blockers = self.blockers_up_to(key);
+        if blockers.is_empty() {
             self.record(ExternalInput::Step);
         }
-        self.take(key)
+        self.process_events(key)
     }
 
     /// Whether the cluster is idle: only store messages and timers are scheduled, no client is
@@ -91,22 +91,22 @@ impl Conductor {
 
     /// The store outputs that the open round is still waiting for.
     #[must_use]
-    pub fn pending_outputs(&self) -> Vec<Owed> {
+    pub fn pending_outputs(&self) -> Vec<PendingIo> {
         let round = self.round.iter();
         round
-            .flat_map(|round| round.owed.iter())
-            .filter(|(_, owed)| owed.output.is_none())
-            .map(|(store, _)| Owed::Answer { store: *store })
+            .flat_map(|round| round.pending.iter())
+            .filter(|(_, pending)| pending.output.is_none())
+            .map(|(store, _)| PendingIo::Output { store: *store })
             .collect()
     }
 
     /// Processes the events up to `last`, which are all due at the same instant. The clock is held
     /// if any of them needs a disk load or write that the host has not finished.
-    fn take(&mut self, last: Key) -> Next {
-        let held = self.held_by(last);
+    fn process_events(&mut self, last: Key) -> Next {
+        let blockers = self.blockers_up_to(last);
         self.now = self.now.max(last.due);
-        if !held.is_empty() {
-            return Next::Held(held);
+        if !blockers.is_empty() {
+            return Next::Held(blockers);
         }
         let first = self.event.next();
         let mut pending_requests = PendingRequests::default();
@@ -128,20 +128,22 @@ impl Conductor {
     }
 
     /// The disk loads and writes that the host must finish before the events up to `last` can run.
-    fn held_by(&self, last: Key) -> Vec<Owed> {
+    fn blockers_up_to(&self, last: Key) -> Vec<PendingIo> {
         let events = self.queue.up_to(last);
-        events.filter_map(|event| self.missing_for(event)).collect()
+        events.filter_map(|event| self.blocker_for(event)).collect()
     }
 
-    fn missing_for(&self, event: &Event) -> Option<Owed> {
+    fn blocker_for(&self, event: &Event) -> Option<PendingIo> {
         match *event {
-            Event::Boot { store } => match self.slots[&store].life {
-                SlotLife::Starting(Load::Due { loaded: false, .. }) => Some(Owed::Load { store }),
+            Event::Boot { store } => match self.slots[&store].state {
+                ProcessState::Starting(Load::Due { loaded: false, .. }) => {
+                    Some(PendingIo::Load { store })
+                }
                 _ => None,
             },
             Event::Durable { store, cycle } => {
-                let missing = !self.really_durable.contains(&(store, cycle));
-                missing.then_some(Owed::Disk { store, cycle })
+                let missing = !self.completed_writes.contains(&(store, cycle));
+                missing.then_some(PendingIo::Disk { store, cycle })
             }
             _ => None,
         }
@@ -154,10 +156,12 @@ impl Conductor {
                 self.slot(store).timer = None;
                 self.deliver(store, Input::Wake, pending_requests);
             }
-            Event::Message(flight) => self.arrive(*flight, pending_requests),
+            Event::Message(flight) => self.deliver_message(*flight, pending_requests),
             Event::Durable { store, cycle } => self.finish_write(store, cycle, pending_requests),
-            Event::LateAnswer { store, output } => self.catch_up(store, output, pending_requests),
-            Event::Request { request, .. } if self.loses(request.id, false) => {}
+            Event::LateOutput { store, output } => {
+                self.merge_late_output(store, output, pending_requests)
+            }
+            Event::Request { request, .. } if self.drops_client_message(request.id, false) => {}
             Event::Request { store, request } => {
                 if self.is_up(store) {
                     self.counter.on_request(&request);
@@ -177,7 +181,7 @@ impl Conductor {
             | Event::Route { .. }
             | Event::Retry { .. }
             | Event::Deadline { .. }
-            | Event::Think { .. } => self.handle_client_event(event),
+            | Event::NextOperation { .. } => self.handle_client_event(event),
             Event::Options { store } => self.send_options(store, pending_requests),
             Event::Resumed { store } => {
                 let waiting = self.end_pause(store);
@@ -197,7 +201,7 @@ impl Conductor {
                 }
             }
             Event::Admin { id, store, request } if self.is_up(store) => {
-                self.admin.delivered(id, self.event);
+                self.admin.mark_delivered(id, self.event);
                 self.deliver(store, Input::Admin(*request), pending_requests);
             }
             Event::Admin { id, store, .. } => {
@@ -213,12 +217,12 @@ impl Conductor {
         cycle: Cycle,
         pending_requests: &mut PendingRequests,
     ) {
-        self.really_durable.remove(&(store, cycle));
+        self.completed_writes.remove(&(store, cycle));
         self.notify_monitor(|invariant_monitor, moment| {
-            invariant_monitor.durable(moment, store, cycle);
+            invariant_monitor.on_durable(moment, store, cycle);
         });
         self.slot(store).write = None;
-        self.projection.durable(store, self.now);
+        self.projection.on_durable(store, self.now);
         if self.write_reaches_crash_moment(store) {
             pending_requests.remove(&store);
             self.crash_as_planned(store);
@@ -231,31 +235,31 @@ impl Conductor {
     fn handle_client_event(&mut self, event: Event) {
         let id = self.event;
         match event {
-            Event::Reply { reply, .. } if self.loses(reply.id, true) => {}
+            Event::Reply { reply, .. } if self.drops_client_message(reply.id, true) => {}
             Event::Reply { from, reply } => {
                 let client = reply.id.client;
-                self.with_client(client, |client, ctx| client.reply(from, *reply, ctx));
+                self.with_client(client, |client, ctx| client.on_reply(from, *reply, ctx));
             }
             Event::Refused { store, request } => {
                 self.with_client(request.client, |client, ctx| {
-                    client.connection_refused(store, request, ctx);
+                    client.on_connection_refused(store, request, ctx);
                 });
             }
             Event::Retry { client, operation } => {
                 self.with_client(client, |client, ctx| client.retry(operation, ctx));
             }
             Event::Deadline { client, operation } => {
-                self.with_client(client, |client, ctx| client.deadline(operation, ctx));
+                self.with_client(client, |client, ctx| client.on_deadline(operation, ctx));
             }
-            Event::Think { client } => {
+            Event::NextOperation { client } => {
                 self.with_client(client, |client, ctx| client.start_next_operation(id, ctx));
             }
             Event::Route { reply } => {
                 let client = reply.id.client;
-                self.with_client(client, |client, ctx| client.routed(*reply, ctx));
+                self.with_client(client, |client, ctx| client.on_route_reply(*reply, ctx));
             }
             // Formatting the event here would add 10 KB to the web build.
-            _ => unreachable!("the event belongs to no client"),
+            _ => unreachable!("not a client event"),
         }
     }
 
@@ -296,7 +300,7 @@ impl Conductor {
             Event::Operator { id, request } => {
                 if self.reaches_scheduler(scheduler) {
                     if let Some(id) = id {
-                        self.admin.delivered(id, self.event);
+                        self.admin.mark_delivered(id, self.event);
                     }
                     self.deliver(scheduler, Input::Operator(*request), pending_requests);
                 } else if let Some(id) = id {
@@ -304,7 +308,7 @@ impl Conductor {
                         .fail(id, AdminError::SchedulerUnavailable, self.now);
                 }
             }
-            _ => unreachable!("the event does not belong to the scheduler"),
+            _ => unreachable!("not a scheduler event"),
         }
     }
 
@@ -335,30 +339,30 @@ impl Conductor {
     }
 
     fn boot(&mut self, store: StoreId, pending_requests: &mut PendingRequests) {
-        self.slot(store).life = SlotLife::Starting(Load::Booting);
+        self.slot(store).state = ProcessState::Starting(Load::Booting);
         pending_requests.insert(store, PendingRequest::Boot(self.event));
     }
 
     /// Delivers a message unless the link is cut or the receiver is down. A starting store counts
     /// as down until it has responded to its boot request.
-    fn arrive(&mut self, flight: Flight, pending_requests: &mut PendingRequests) {
+    fn deliver_message(&mut self, flight: Flight, pending_requests: &mut PendingRequests) {
         let frame = flight.frame;
         let up = self.is_up(frame.to);
         if self.network.is_cut(frame.from, frame.to) {
-            self.lose(frame, LossReason::Cut);
+            self.drop_message(frame, LossReason::Cut);
         } else if up {
-            self.counter.arrived(&frame);
+            self.counter.on_arrived(&frame);
             self.deliver(frame.to, Input::Message(flight.message), pending_requests);
-            self.projection.arrived(frame, self.now);
+            self.projection.on_arrived(frame, self.now);
         } else {
-            self.lose(frame, LossReason::Down);
+            self.drop_message(frame, LossReason::Down);
         }
     }
 
     /// Whether the store exists and is running.
     fn is_up(&self, store: StoreId) -> bool {
         let slot = self.slots.get(&store);
-        slot.is_some_and(|slot| slot.life == SlotLife::Up)
+        slot.is_some_and(|slot| slot.state == ProcessState::Up)
     }
 
     /// Adds an input to the store's envelope, or queues it while the store is paused or late.
@@ -377,15 +381,15 @@ impl Conductor {
             late.waiting.push(delivered);
             return;
         }
-        let empty = || PendingRequest::Inputs(self.spare.inputs());
+        let empty = || PendingRequest::Inputs(self.buffers.inputs());
         match pending_requests.entry(store).or_insert_with(empty) {
             PendingRequest::Inputs(inputs) => inputs.push(delivered),
-            PendingRequest::Boot(_) => unreachable!("{store} gets inputs before it has booted"),
+            PendingRequest::Boot(_) => unreachable!("{store} received input before booting"),
         }
     }
 
     /// Merges a late store's output and delivers the inputs queued behind it.
-    fn catch_up(
+    fn merge_late_output(
         &mut self,
         store: StoreId,
         output: Box<Output>,
@@ -402,7 +406,7 @@ impl Conductor {
             waiting.append(&mut pause.waiting);
             pause.waiting = std::mem::take(&mut waiting);
         }
-        self.merge(store, incarnation, id, output);
+        self.merge_output(store, incarnation, id, output);
         if self.slots[&store].is_alive() && !waiting.is_empty() {
             pending_requests.insert(store, PendingRequest::Inputs(waiting));
         }
@@ -411,7 +415,7 @@ impl Conductor {
     /// Opens a round with these requests.
     fn dispatch(&mut self, pending_requests: PendingRequests) -> Vec<Delivery> {
         let mut round = OpenRound::default();
-        let mut deliveries = self.spare.deliveries();
+        let mut deliveries = self.buffers.deliveries();
         for (store, pending_request) in pending_requests {
             let slot = self.slot(store);
             // Decide this before the store runs, so that the host can still withhold its write.
@@ -429,12 +433,12 @@ impl Conductor {
                     (last.event, StoreRequest::Handle(Envelope { now, inputs }))
                 }
             };
-            let owed = OwedAnswer {
+            let pending = PendingOutput {
                 incarnation,
                 event,
                 output: None,
             };
-            round.owed.insert(store, owed);
+            round.pending.insert(store, pending);
             deliveries.push(Delivery {
                 store,
                 incarnation,
@@ -450,15 +454,15 @@ impl Conductor {
     /// [`Conductor::late_output`].
     ///
     /// Returns `false` if no output was expected, for example after a crash.
-    pub fn answer(&mut self, store: StoreId, output: impl Into<Box<Output>>) -> bool {
+    pub fn submit_output(&mut self, store: StoreId, output: impl Into<Box<Output>>) -> bool {
         let output = output.into();
-        let owed = self
+        let pending = self
             .round
             .as_mut()
-            .and_then(|round| round.owed.get_mut(&store));
-        match owed {
-            Some(owed) if owed.output.is_none() => {
-                owed.output = Some(output);
+            .and_then(|round| round.pending.get_mut(&store));
+        match pending {
+            Some(pending) if pending.output.is_none() => {
+                pending.output = Some(output);
                 self.close_if_complete();
                 true
             }
@@ -468,19 +472,20 @@ impl Conductor {
 
     /// Closes the round if all outputs have arrived.
     pub(super) fn close_if_complete(&mut self) {
-        let is_in = |owed: &OwedAnswer| owed.output.is_some();
-        let complete = |round: &OpenRound| round.owed.iter().all(|(_, owed)| is_in(owed));
+        let has_output = |pending: &PendingOutput| pending.output.is_some();
+        let complete =
+            |round: &OpenRound| round.pending.iter().all(|(_, pending)| has_output(pending));
         if !self.round.as_ref().is_some_and(complete) {
             return;
         }
         let round = self.round.take().expect("a round is open");
-        for (store, owed) in round.owed {
-            let output = owed.output.expect("every answer is in");
-            self.merge(store, owed.incarnation, owed.event, output);
+        for (store, pending) in round.pending {
+            let output = pending.output.expect("all outputs arrived");
+            self.merge_output(store, pending.incarnation, pending.event, output);
         }
     }
 
     pub(super) fn slot(&mut self, store: StoreId) -> &mut Slot {
-        self.slots.get_mut(&store).expect("a store has a slot")
+        self.slots.get_mut(&store).expect("unknown store")
     }
 }

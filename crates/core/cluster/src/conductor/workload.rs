@@ -9,7 +9,7 @@ impl Conductor {
     /// Replaces the workload. The old clients start no new operations but still wait for their
     /// replies.
     pub(super) fn switch_workload(&mut self, workload: Option<Workload>) {
-        self.meter.switch(self.now, workload);
+        self.meter.set_workload(self.now, workload);
         self.clients.values_mut().for_each(Client::stop_workload);
         let Some(workload) = workload else {
             return;
@@ -20,7 +20,7 @@ impl Conductor {
         for nth in 1..=u64::from(workload.clients) {
             let id: ClientId = last.plus(nth);
             let (seed, segment) = (self.settings.seed, self.event.segment);
-            let generator = OperationGenerator::of_workload(workload, seed, segment, id);
+            let generator = OperationGenerator::for_user_workload(workload, seed, segment, id);
             let client = self.clients[&UI_CLIENT].for_workload(id, generator);
             self.clients.insert(id, client);
             self.with_client(id, Client::schedule_next_operation);

@@ -10,7 +10,7 @@
 
 use serde::Serialize;
 use types::{
-    frame::{Held, Holder},
+    frame::{Held, HoldReason},
     link::{LatencyShape, LinkPlan},
     raft::{MessageBody, MessageKind},
     settings::Settings,
@@ -20,7 +20,7 @@ use types::{
 };
 
 use crate::{
-    queue::{Flight, after_ms, whole_ms},
+    queue::{Flight, after_ms, ceil_ms},
     rng::Rng,
 };
 
@@ -28,9 +28,9 @@ use crate::{
 const REORDER_FACTOR: (u64, u64) = (2, 5);
 /// The maximum queuing delay on a bandwidth-limited link, in milliseconds. Further messages are
 /// dropped, as in a buffer overflow.
-const BACKLOG_MS_MAX: u64 = 10_000;
+const MAX_BACKLOG_MS: u64 = 10_000;
 /// The maximum number of messages that a clogged link holds. Further messages are dropped.
-pub(super) const WAITING_MAX: usize = 1_024;
+pub(super) const MAX_WAITING: usize = 1_024;
 /// The size of a message without entries or a snapshot, in bytes.
 const MESSAGE_BYTES: u64 = 24;
 /// The per-packet overhead, in bytes.
@@ -41,15 +41,15 @@ const ENTRY_BYTES: u64 = 32;
 /// While entries or chunks are being sent, heartbeats get `1 / HEARTBEAT_SHARE` of the bandwidth.
 const HEARTBEAT_SHARE: u64 = 8;
 /// The heartbeats that each region may send per minimum election timeout, regardless of that share.
-const HEARTBEATS_MIN: u64 = 2;
+const MIN_HEARTBEATS: u64 = 2;
 
 /// The latency at every fifth percentile, in thousandths of the latency range, interpolated
 /// linearly. For example, 90% of messages fall within the lowest 30% of the range.
-const LONG_TAIL: [u64; 21] = [
+const LONG_TAIL_PERCENTILES: [u64; 21] = [
     0, 5, 10, 15, 20, 25, 31, 37, 44, 52, 60, 70, 82, 96, 114, 138, 170, 217, 300, 500, 1_000,
 ];
 /// The resolution of random latency draws.
-const DRAW: u64 = 1_000_000;
+const DRAW_RANGE: u64 = 1_000_000;
 
 /// The lanes of a link. Messages keep their order only within a lane.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -63,7 +63,7 @@ pub(super) enum LaneKind {
 }
 
 impl LaneKind {
-    const fn of(kind: MessageKind) -> Self {
+    const fn for_message(kind: MessageKind) -> Self {
         if is_chunk_response(kind) {
             Self::Chunks
         } else if is_short(kind) {
@@ -112,7 +112,7 @@ struct Lane {
 struct HeartbeatRound {
     since: VirtualTime,
     /// The total transmission time of the batch, in microseconds.
-    lasts: u64,
+    duration_us: u64,
     /// When the next round may begin.
     next: VirtualTime,
 }
@@ -121,20 +121,20 @@ impl HeartbeatRound {
     /// Whether a heartbeat may be sent now. Starts the next round if it is due.
     fn admits(&mut self, now: VirtualTime, settings: &Settings) -> bool {
         if now >= self.next {
-            (self.since, self.lasts) = (now, 0);
+            (self.since, self.duration_us) = (now, 0);
         }
         now.since(self.since) < settings.tick_ms * settings.heartbeat_ticks * US_PER_MS
     }
 
-    /// Adds a heartbeat that takes `lasts` microseconds to send. Postpones the next round if
+    /// Adds a heartbeat that takes `duration_us` microseconds to send. Postpones the next round if
     /// heartbeats use too much bandwidth.
-    fn add(&mut self, lasts: u64, is_busy: bool, settings: &Settings) {
-        self.lasts += lasts;
+    fn add(&mut self, duration_us: u64, is_busy: bool, settings: &Settings) {
+        self.duration_us += duration_us;
         let tick = settings.tick_ms * US_PER_MS;
-        let mut pause = self.lasts.max(tick * settings.heartbeat_ticks);
+        let mut pause = self.duration_us.max(tick * settings.heartbeat_ticks);
         if is_busy {
-            let longest = tick * settings.election_ticks / HEARTBEATS_MIN;
-            pause = pause.max(longest.min(HEARTBEAT_SHARE * self.lasts));
+            let longest = tick * settings.election_ticks / MIN_HEARTBEATS;
+            pause = pause.max(longest.min(HEARTBEAT_SHARE * self.duration_us));
         }
         self.next = self.since.plus(pause);
     }
@@ -164,8 +164,8 @@ impl Link {
 
     /// Selects the lane for a message sent at `now`. A short message uses the short lane only while
     /// a longer one is being sent; otherwise, it stays in order with the rest.
-    pub(super) fn lane_of(&self, kind: MessageKind, now: VirtualTime) -> LaneKind {
-        match LaneKind::of(kind) {
+    pub(super) fn select_lane(&self, kind: MessageKind, now: VirtualTime) -> LaneKind {
+        match LaneKind::for_message(kind) {
             LaneKind::Short if !self.is_busy(now) => LaneKind::Ordinary,
             lane => lane,
         }
@@ -189,7 +189,7 @@ impl Link {
         }
         self.limit = plan.bytes_per_ms;
         let kind = message.body.kind();
-        let lane = LaneKind::of(kind);
+        let lane = LaneKind::for_message(kind);
         let is_heartbeat = matches!(
             kind,
             MessageKind::Heartbeat | MessageKind::HeartbeatResponse
@@ -197,33 +197,33 @@ impl Link {
         if is_heartbeat && !self.heartbeats.admits(now, settings) {
             return None;
         }
-        let mut begins = self.short.free_at.max(now);
+        let mut start = self.short.free_at.max(now);
         if lane != LaneKind::Short {
-            begins = begins.max(self.ordinary.free_at);
+            start = start.max(self.ordinary.free_at);
         }
         if lane == LaneKind::Chunks {
-            begins = begins.max(self.chunks.free_at);
+            start = start.max(self.chunks.free_at);
         }
-        if begins.since(now) > BACKLOG_MS_MAX * US_PER_MS {
+        if start.since(now) > MAX_BACKLOG_MS * US_PER_MS {
             return None;
         }
         let is_busy = self.is_busy(now);
-        let lasts = time_of(self.batched_size(message, lane, now), plan);
+        let duration_us = transmission_us(self.batched_size(message, lane, now), plan);
         // A message that overtakes others delays them by its transmission time.
-        let passed: &mut [&mut Lane] = match lane {
+        let overtaken: &mut [&mut Lane] = match lane {
             LaneKind::Short => &mut [&mut self.ordinary, &mut self.chunks],
             LaneKind::Ordinary => &mut [&mut self.chunks],
             LaneKind::Chunks => &mut [],
         };
-        for lane in passed.iter_mut().filter(|lane| lane.free_at > begins) {
-            lane.free_at = lane.free_at.plus(lasts);
+        for lane in overtaken.iter_mut().filter(|lane| lane.free_at > start) {
+            lane.free_at = lane.free_at.plus(duration_us);
         }
-        let left = begins.plus(lasts);
-        self.lane(lane).free_at = left;
+        let end = start.plus(duration_us);
+        self.lane(lane).free_at = end;
         if is_heartbeat {
-            self.heartbeats.add(lasts, is_busy, settings);
+            self.heartbeats.add(duration_us, is_busy, settings);
         }
-        Some(left)
+        Some(end)
     }
 
     /// The size of a message in bytes. Packet overhead is omitted if it can share a packet with
@@ -234,7 +234,7 @@ impl Link {
             LaneKind::Chunks => self.chunks.free_at,
         };
         let shared = if free_at > now { PACKET_BYTES } else { 0 };
-        bytes_of(&message.body) - shared
+        message_size(&message.body) - shared
     }
 
     /// The arrival time of a message: `due`, or later if it would overtake another in its lane.
@@ -259,9 +259,9 @@ impl Link {
     }
 
     /// Holds a message. If the message is already held, it keeps its `since` time.
-    pub(super) fn keep(&mut self, mut flight: Flight, now: VirtualTime) {
+    pub(super) fn hold_on_link(&mut self, mut flight: Flight, now: VirtualTime) {
         let since = flight.frame.held.map_or(now, |held| held.since);
-        let by = Holder::Link;
+        let by = HoldReason::Link;
         flight.frame.held = Some(Held { since, by });
         self.waiting.push(flight);
     }
@@ -269,14 +269,16 @@ impl Link {
     /// Releases all held messages in their original arrival order, spaced by their transmission
     /// times if the bandwidth is limited.
     pub(super) fn release_all(&mut self, plan: &LinkPlan, now: VirtualTime) -> Vec<Flight> {
-        let mut freed = std::mem::take(&mut self.waiting);
-        sort::by_key(&mut freed, |flight| (flight.frame.due, flight.name()));
+        let mut released = std::mem::take(&mut self.waiting);
+        sort::by_key(&mut released, |flight| {
+            (flight.frame.due, flight.message_key())
+        });
         let mut before = None;
-        for flight in &mut freed {
-            let bytes = bytes_of(&flight.message.body);
-            let after = |before: VirtualTime| whole_ms(before.plus(time_of(bytes, plan)));
-            let soonest = before.map_or(whole_ms(now), after);
-            flight.frame.due = flight.frame.due.max(soonest);
+        for flight in &mut released {
+            let bytes = message_size(&flight.message.body);
+            let after = |before: VirtualTime| ceil_ms(before.plus(transmission_us(bytes, plan)));
+            let earliest = before.map_or(ceil_ms(now), after);
+            flight.frame.due = flight.frame.due.max(earliest);
             before = Some(flight.frame.due);
         }
         let last = before.unwrap_or(now);
@@ -284,7 +286,7 @@ impl Link {
             lane.last_due = lane.last_due.max(last);
             lane.free_at = lane.free_at.max(last);
         }
-        freed
+        released
     }
 
     /// Whether the link is faster than when its queued messages were scheduled.
@@ -297,23 +299,23 @@ impl Link {
     /// Reschedules the queued messages at the current bandwidth. `flights` must contain all of the
     /// link's messages, in order. No message arrives later than before.
     pub(super) fn reschedule(&mut self, flights: &mut [Flight], plan: &LinkPlan, now: VirtualTime) {
-        let mut left = now;
+        let mut end = now;
         for flight in flights {
-            left = left.plus(time_of(bytes_of(&flight.message.body), plan));
-            let latest = after_ms(left, plan.latency_ms_max);
+            end = end.plus(transmission_us(message_size(&flight.message.body), plan));
+            let latest = after_ms(end, plan.latency_ms_max);
             flight.frame.due = flight.frame.due.min(latest);
         }
-        let latest = after_ms(left, plan.latency_ms_max);
+        let latest = after_ms(end, plan.latency_ms_max);
         for lane in [&mut self.short, &mut self.ordinary, &mut self.chunks] {
             lane.last_due = lane.last_due.min(latest);
-            lane.free_at = left;
+            lane.free_at = end;
         }
         self.limit = plan.bytes_per_ms;
     }
 }
 
 /// The transmission time for `bytes`, in microseconds. Zero if the bandwidth is unlimited.
-fn time_of(bytes: u64, plan: &LinkPlan) -> u64 {
+fn transmission_us(bytes: u64, plan: &LinkPlan) -> u64 {
     match plan.bytes_per_ms {
         0 => 0,
         limit => (bytes * US_PER_MS).div_ceil(limit),
@@ -321,7 +323,7 @@ fn time_of(bytes: u64, plan: &LinkPlan) -> u64 {
 }
 
 /// Estimates the size of a message in its own packet, in bytes, without encoding it.
-pub(super) fn bytes_of(body: &PeerMessage) -> u64 {
+pub(super) fn message_size(body: &PeerMessage) -> u64 {
     let content = match body {
         PeerMessage::Raft(message) => match &message.body {
             MessageBody::Append { entries, .. } => {
@@ -347,31 +349,31 @@ pub(super) fn draw_latency(min: u64, max: u64, shape: LatencyShape, rng: &mut Rn
     match shape {
         LatencyShape::Uniform => rng.between(min, max),
         LatencyShape::LongTail => {
-            let share = u128::from(long_tail(rng.below(DRAW)));
+            let share = u128::from(long_tail(rng.below(DRAW_RANGE)));
             let range = u128::from(max - min + 1);
-            let more = range * share / u128::from(DRAW);
-            min + u64::try_from(more).expect("a share of a range lies in it")
+            let offset = range * share / u128::from(DRAW_RANGE);
+            min + u64::try_from(offset).expect("offset is within the range")
         }
     }
 }
 
-/// Maps a uniform value to a long-tailed one. Both are below [`DRAW`].
+/// Maps a uniform value to a long-tailed one. Both are below [`DRAW_RANGE`].
 fn long_tail(draw: u64) -> u64 {
-    let parts = LONG_TAIL.len() as u64 - 1;
-    let (part, rest) = (draw / (DRAW / parts), draw % (DRAW / parts));
-    let at = |part: u64| LONG_TAIL[usize::try_from(part).expect("few parts")];
+    let parts = LONG_TAIL_PERCENTILES.len() as u64 - 1;
+    let (part, rest) = (draw / (DRAW_RANGE / parts), draw % (DRAW_RANGE / parts));
+    let at = |part: u64| LONG_TAIL_PERCENTILES[usize::try_from(part).expect("index fits in usize")];
     let (below, above) = (at(part), at(part + 1));
-    below * (DRAW / 1_000) + (above - below) * rest * parts / 1_000
+    below * (DRAW_RANGE / 1_000) + (above - below) * rest * parts / 1_000
 }
 
 /// Draws the latency of one copy of a message in milliseconds, and whether it is reordered.
 pub(super) fn draw_delay(plan: &LinkPlan, rng: &mut Rng) -> (u64, bool) {
     let longest = plan.latency_ms_max;
     let latency = draw_latency(plan.latency_ms_min, longest, plan.latency_shape, rng);
-    let held_back = rng.chance(plan.reorder_permille);
-    let (least, most) = REORDER_FACTOR;
-    let extra = rng.between(least * longest, most * longest);
-    if held_back {
+    let is_reordered = rng.chance(plan.reorder_permille);
+    let (min_factor, max_factor) = REORDER_FACTOR;
+    let extra = rng.between(min_factor * longest, max_factor * longest);
+    if is_reordered {
         (latency + extra, true)
     } else {
         (latency, false)
@@ -390,15 +392,15 @@ mod tests {
         drawn.sort_unstable();
         let at = |permille: usize| drawn[permille * 10];
         assert!((65..76).contains(&at(500)), "median {}", at(500));
-        assert!((285..340).contains(&at(900)), "{} of ten", at(900));
-        assert!((470..560).contains(&at(950)), "{} of twenty", at(950));
+        assert!((285..340).contains(&at(900)), "p90 {}", at(900));
+        assert!((470..560).contains(&at(950)), "p95 {}", at(950));
         assert!(drawn[0] >= 10 && drawn[9_999] <= 1_009 && drawn[9_999] > 990);
     }
 
     #[test]
     fn long_tail_stays_in_range() {
         assert_eq!(long_tail(0), 0);
-        assert!(long_tail(DRAW - 1) < DRAW);
+        assert!(long_tail(DRAW_RANGE - 1) < DRAW_RANGE);
         let mut rng = Rng::new(&5_u64);
         for _ in 0..100 {
             assert_eq!(draw_latency(7, 7, LatencyShape::LongTail, &mut rng), 7);

@@ -31,8 +31,8 @@ fn message(from: u64, to: u64) -> StoreMessage {
     }
 }
 
-fn id(nth: u32) -> MadeBy {
-    MadeBy {
+fn id(nth: u32) -> OutputId {
+    OutputId {
         event: EventId { segment: 1, seq: 1 },
         nth,
     }
@@ -48,9 +48,9 @@ fn send_many(settings: &Settings, count: u32) -> Vec<Sent> {
     (0..count).map(&mut send).collect()
 }
 
-fn first_copies(sent: &[Sent]) -> Vec<VirtualTime> {
+fn arrival_times(sent: &[Sent]) -> Vec<VirtualTime> {
     let due = |sent: &Sent| match sent {
-        Sent::Flying(flight, _) => Some(flight.frame.due),
+        Sent::InFlight(flight, _) => Some(flight.frame.due),
         Sent::Waiting | Sent::Lost(..) => None,
     };
     sent.iter().filter_map(due).collect()
@@ -58,7 +58,7 @@ fn first_copies(sent: &[Sent]) -> Vec<VirtualTime> {
 
 #[test]
 fn link_preserves_order() {
-    let due = first_copies(&send_many(&Settings::default(), 100));
+    let due = arrival_times(&send_many(&Settings::default(), 100));
     assert_eq!(due.len(), 100);
     assert!(due.is_sorted());
     assert!(due.iter().all(|due| (12_000..=27_000).contains(&due.get())));
@@ -70,7 +70,7 @@ fn reordered_message_is_overtaken() {
         reorder_permille: 300,
         ..Settings::default()
     };
-    assert!(!first_copies(&send_many(&settings, 100)).is_sorted());
+    assert!(!arrival_times(&send_many(&settings, 100)).is_sorted());
 }
 
 #[test]
@@ -81,12 +81,12 @@ fn loss_and_duplication_match_configured_rates() {
         ..Settings::default()
     };
     let sent = send_many(&settings, 1_000);
-    let is_lost = |sent: &&Sent| matches!(sent, Sent::Lost(_, LossReason::Chance));
-    let is_doubled = |sent: &&Sent| matches!(sent, Sent::Flying(_, Some(_)));
+    let is_lost = |sent: &&Sent| matches!(sent, Sent::Lost(_, LossReason::Random));
+    let is_doubled = |sent: &&Sent| matches!(sent, Sent::InFlight(_, Some(_)));
     let lost = sent.iter().filter(is_lost).count();
     let doubled = sent.iter().filter(is_doubled).count();
     assert!((200..300).contains(&lost), "{lost} of 1000 lost");
-    assert!((320..430).contains(&doubled), "{doubled} of 750 doubled");
+    assert!((320..430).contains(&doubled), "{doubled} of 750 duplicated");
 }
 
 #[test]
@@ -104,13 +104,13 @@ fn partition_drops_only_cross_group_messages() {
             &mut rng,
         )
     };
-    assert!(matches!(send(&mut network, 1, 2), Sent::Flying(..)));
+    assert!(matches!(send(&mut network, 1, 2), Sent::InFlight(..)));
     assert!(matches!(
         send(&mut network, 1, 3),
         Sent::Lost(_, LossReason::Cut)
     ));
     network.heal();
-    assert!(matches!(send(&mut network, 1, 3), Sent::Flying(..)));
+    assert!(matches!(send(&mut network, 1, 3), Sent::InFlight(..)));
 }
 
 #[test]
@@ -127,7 +127,7 @@ fn block_affects_one_direction() {
 fn append(from: u64, to: u64, bytes: usize) -> StoreMessage {
     let mut append = message(from, to);
     let PeerMessage::Raft(inner) = &mut append.body else {
-        panic!("a message of raft");
+        panic!("expected a Raft message");
     };
     inner.body = MessageBody::Append {
         prev: types::raft::LogPosition::default(),
@@ -147,7 +147,7 @@ fn append(from: u64, to: u64, bytes: usize) -> StoreMessage {
 fn empty_append() -> StoreMessage {
     let mut empty = append(1, 2, 0);
     let PeerMessage::Raft(inner) = &mut empty.body else {
-        panic!("a message of raft");
+        panic!("expected a Raft message");
     };
     if let MessageBody::Append { entries, .. } = &mut inner.body {
         *entries = Vec::new().into();
@@ -172,24 +172,24 @@ fn chunk(bytes: usize) -> StoreMessage {
 }
 
 /// Builds link settings with a fixed 10 ms latency, then applies `change`.
-fn exact(change: impl FnOnce(&mut LinkPlan)) -> LinkPlan {
+fn fixed_latency_plan(change: impl FnOnce(&mut LinkPlan)) -> LinkPlan {
     let mut plan = LinkPlan {
         latency_ms_min: 10,
         latency_ms_max: 10,
-        ..LinkPlan::of(&Settings::default())
+        ..LinkPlan::from_settings(&Settings::default())
     };
     change(&mut plan);
     plan
 }
 
 /// A network whose link from S1 to S2 has its own settings.
-struct Bench {
+struct Fixture {
     network: Network,
     rng: Rng,
     sent: u32,
 }
 
-impl Bench {
+impl Fixture {
     fn new(plan: LinkPlan) -> Self {
         let mut network = Network::default();
         network.set_plan((StoreId::new(1), StoreId::new(2)), Some(plan));
@@ -209,8 +209,8 @@ impl Bench {
 
     fn due_ms(&mut self, message: StoreMessage, at_ms: u64) -> u64 {
         match self.send(message, at_ms) {
-            Sent::Flying(flight, _) => flight.frame.due.get() / 1_000,
-            Sent::Waiting => panic!("it waits"),
+            Sent::InFlight(flight, _) => flight.frame.due.get() / 1_000,
+            Sent::Waiting => panic!("message is held by a clogged link"),
             Sent::Lost(_, reason) => panic!("lost: {reason:?}"),
         }
     }
@@ -225,16 +225,16 @@ impl Bench {
 
 #[test]
 fn link_plan_overrides_only_its_link() {
-    let mut bench = Bench::new(exact(|plan| plan.latency_ms_min = 10));
-    assert_eq!(bench.due_ms(message(1, 2), 0), 10);
-    let mut lossy = Bench::new(exact(|plan| plan.loss_permille = 1_000));
+    let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.latency_ms_min = 10));
+    assert_eq!(fixture.due_ms(message(1, 2), 0), 10);
+    let mut lossy = Fixture::new(fixed_latency_plan(|plan| plan.loss_permille = 1_000));
     let lost = lossy.send(message(1, 2), 0);
-    assert!(matches!(lost, Sent::Lost(_, LossReason::Chance)));
-    assert!(matches!(lossy.send(message(2, 1), 0), Sent::Flying(..)));
+    assert!(matches!(lost, Sent::Lost(_, LossReason::Random)));
+    assert!(matches!(lossy.send(message(2, 1), 0), Sent::InFlight(..)));
     lossy
         .network
         .set_plan((StoreId::new(1), StoreId::new(2)), None);
-    assert!(matches!(lossy.send(message(1, 2), 0), Sent::Flying(..)));
+    assert!(matches!(lossy.send(message(1, 2), 0), Sent::InFlight(..)));
 }
 
 #[test]
@@ -243,14 +243,14 @@ fn link_plan_counter_counts_changed_outcomes() {
         latency_ms_max: Settings::default().latency_ms_max + 50,
         ..Settings::default()
     };
-    let way = (StoreId::new(1), StoreId::new(2));
+    let link_id = (StoreId::new(1), StoreId::new(2));
     let changed = |change: fn(&mut LinkPlan), cut: bool| {
         let (mut network, mut rng) = (Network::default(), Rng::new(&3_u64));
-        let mut plan = LinkPlan::of(&settings);
+        let mut plan = LinkPlan::from_settings(&settings);
         change(&mut plan);
-        network.set_plan(way, Some(plan));
+        network.set_plan(link_id, Some(plan));
         if cut {
-            network.block(vec![way]);
+            network.block(vec![link_id]);
         }
         for nth in 0..100 {
             let now = VirtualTime::ZERO;
@@ -263,24 +263,27 @@ fn link_plan_counter_counts_changed_outcomes() {
     assert_eq!(changed(|plan| plan.clogged = true, false), 0);
     assert_eq!(changed(|plan| plan.loss_permille = 1_000, false), 100);
     assert_eq!(changed(|plan| plan.loss_permille = 1_000, true), 0);
-    let some = changed(|plan| plan.duplicate_permille = 300, false);
-    assert!((15..45).contains(&some), "{some} of a hundred doubled");
+    let duplicated = changed(|plan| plan.duplicate_permille = 300, false);
+    assert!(
+        (15..45).contains(&duplicated),
+        "{duplicated} of 100 duplicated"
+    );
 }
 
 #[test]
 fn bandwidth_limit_spaces_messages_by_size() {
     // 64 bytes of message, 32 of entry, 104 of data: 200 in all, or 20 ms.
-    let mut bench = Bench::new(exact(|plan| plan.bytes_per_ms = 10));
-    let due = [0, 0, 5, 100].map(|at| bench.due_ms(append(1, 2, 104), at));
+    let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.bytes_per_ms = 10));
+    let due = [0, 0, 5, 100].map(|at| fixture.due_ms(append(1, 2, 104), at));
     // Queued messages share a packet, and so save its 40 bytes of overhead.
     assert_eq!(due, [30, 46, 62, 130]);
-    assert_eq!(bench.network.counts.queued, 4);
+    assert_eq!(fixture.network.counts.queued, 4);
     assert_eq!(
-        bench.due_ms(empty_append(), 100),
+        fixture.due_ms(empty_append(), 100),
         133,
-        "a small one takes 3 ms"
+        "an empty append should take 3 ms"
     );
-    let mut free = Bench::new(exact(|_| {}));
+    let mut free = Fixture::new(fixed_latency_plan(|_| {}));
     assert_eq!(
         [0, 0].map(|at| free.due_ms(append(1, 2, 104), at)),
         [10, 10]
@@ -289,41 +292,41 @@ fn bandwidth_limit_spaces_messages_by_size() {
 
 #[test]
 fn full_backlog_drops_messages() {
-    let mut bench = Bench::new(exact(|plan| plan.bytes_per_ms = 1));
+    let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.bytes_per_ms = 1));
     for _ in 0..2 {
         assert!(matches!(
-            bench.send(append(1, 2, 5_000), 0),
-            Sent::Flying(..)
+            fixture.send(append(1, 2, 5_000), 0),
+            Sent::InFlight(..)
         ));
     }
-    let lost = bench.send(empty_append(), 0);
+    let lost = fixture.send(empty_append(), 0);
     assert!(matches!(lost, Sent::Lost(_, LossReason::Full)));
-    assert!(matches!(bench.send(message(1, 2), 0), Sent::Flying(..)));
+    assert!(matches!(fixture.send(message(1, 2), 0), Sent::InFlight(..)));
     assert!(matches!(
-        bench.send(empty_append(), 6_000),
-        Sent::Flying(..)
+        fixture.send(empty_append(), 6_000),
+        Sent::InFlight(..)
     ));
 }
 
 #[test]
 fn heartbeat_overtakes_long_message() {
-    let mut bench = Bench::new(exact(|plan| plan.bytes_per_ms = 64));
+    let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.bytes_per_ms = 64));
     // The append takes 1,000 ms. A heartbeat takes one, or less if it shares a packet.
-    assert_eq!(bench.due_ms(append(1, 2, 64_000 - 96), 0), 1_010);
-    assert_eq!(bench.due_ms(message(1, 2), 100), 111);
-    assert_eq!(bench.due_ms(message(1, 2), 100), 111);
+    assert_eq!(fixture.due_ms(append(1, 2, 64_000 - 96), 0), 1_010);
+    assert_eq!(fixture.due_ms(message(1, 2), 100), 111);
+    assert_eq!(fixture.due_ms(message(1, 2), 100), 111);
     // The two heartbeats delay the next append.
-    assert_eq!(bench.due_ms(empty_append(), 100), 1_012);
-    assert_eq!(bench.due_ms(message(1, 2), 1_100), 1_111);
-    let mut bench = Bench::new(exact(|plan| plan.bytes_per_ms = 64));
-    assert_eq!(bench.due_ms(chunk(6_400), 0), 110);
-    assert_eq!(bench.due_ms(message(1, 2), 50), 61);
+    assert_eq!(fixture.due_ms(empty_append(), 100), 1_012);
+    assert_eq!(fixture.due_ms(message(1, 2), 1_100), 1_111);
+    let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.bytes_per_ms = 64));
+    assert_eq!(fixture.due_ms(chunk(6_400), 0), 110);
+    assert_eq!(fixture.due_ms(message(1, 2), 50), 61);
 }
 
 #[test]
 fn heartbeats_are_throttled_on_busy_link() {
-    let mut bench = Bench::new(exact(|plan| plan.bytes_per_ms = 5));
-    assert_eq!(bench.due_ms(chunk(20_000), 0), 4_010);
+    let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.bytes_per_ms = 5));
+    assert_eq!(fixture.due_ms(chunk(20_000), 0), 4_010);
     let mut arrived = vec![Vec::new(); 12];
     for at in (0..3_000).step_by(100) {
         for (region, arrived) in (1..).zip(&mut arrived) {
@@ -331,7 +334,7 @@ fn heartbeats_are_throttled_on_busy_link() {
                 region: RegionId::new(region),
                 ..message(1, 2)
             };
-            if let Sent::Flying(flight, _) = bench.send(heartbeat, at) {
+            if let Sent::InFlight(flight, _) = fixture.send(heartbeat, at) {
                 arrived.push(flight.frame.due.get() / 1_000);
             }
         }
@@ -341,103 +344,111 @@ fn heartbeats_are_throttled_on_busy_link() {
         assert_eq!(arrived.len(), 10);
         assert!(arrived.is_sorted_by(|before, after| after - before <= 300));
     }
-    let next = bench.due_ms(chunk(64), 3_000);
+    let next = fixture.due_ms(chunk(64), 3_000);
     assert!((4_600..4_700).contains(&next), "{next}");
 }
 
 #[test]
 fn bandwidth_increase_reschedules_queued_messages() {
-    let way = (StoreId::new(1), StoreId::new(2));
+    let link_id = (StoreId::new(1), StoreId::new(2));
     let settings = Settings::default();
     for (limit, expected) in [(0, [60, 60, 60]), (20, [70, 80, 90]), (10, [0; 3])] {
         // Each append takes 20 ms, so the second and the third wait.
-        let mut bench = Bench::new(exact(|plan| plan.bytes_per_ms = 10));
+        let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.bytes_per_ms = 10));
         let mut flights: Vec<Flight> = Vec::new();
         for at in [50, 50, 50] {
-            match bench.send(append(1, 2, 104), at) {
-                Sent::Flying(flight, _) => flights.push(*flight),
-                _ => panic!("it flies"),
+            match fixture.send(append(1, 2, 104), at) {
+                Sent::InFlight(flight, _) => flights.push(*flight),
+                _ => panic!("message should be in flight"),
             }
         }
-        let new = exact(|plan| plan.bytes_per_ms = limit);
-        bench.network.set_plan(way, Some(new));
+        let new = fixed_latency_plan(|plan| plan.bytes_per_ms = limit);
+        fixture.network.set_plan(link_id, Some(new));
         let now = VirtualTime::new(50_000);
-        let quickened = bench.network.faster_links(now, &settings);
+        let faster = fixture.network.faster_links(now, &settings);
         if limit == 10 {
-            assert_eq!(quickened, []);
+            assert_eq!(faster, []);
             continue;
         }
-        assert_eq!(quickened, [way]);
-        bench.network.reschedule(way, &mut flights, now, &settings);
+        assert_eq!(faster, [link_id]);
+        fixture
+            .network
+            .reschedule(link_id, &mut flights, now, &settings);
         let due = flights.iter().map(|flight| flight.frame.due.get() / 1_000);
         assert_eq!(due.collect::<Vec<_>>(), expected);
-        assert_eq!(bench.network.faster_links(now, &settings), []);
-        let next = bench.due_ms(append(1, 2, 104), 50);
+        assert_eq!(fixture.network.faster_links(now, &settings), []);
+        let next = fixture.due_ms(append(1, 2, 104), 50);
         assert_eq!(next, if limit == 0 { 60 } else { 98 });
     }
 }
 
 #[test]
 fn clogged_link_releases_messages_in_order() {
-    let mut bench = Bench::new(exact(|plan| plan.clogged = true));
+    let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.clogged = true));
     for at in [0, 1, 100] {
-        assert!(matches!(bench.send(message(1, 2), at), Sent::Waiting));
+        assert!(matches!(fixture.send(message(1, 2), at), Sent::Waiting));
     }
-    assert_eq!(bench.network.held_messages().count(), 3);
-    assert_eq!(bench.release_unclogged(100), [], "it is clogged");
-    bench.network.heal();
-    assert_eq!(bench.release_unclogged(105), [(1, 105), (2, 105), (3, 110)]);
-    assert_eq!(bench.network.held_messages().count(), 0);
-    assert_eq!(bench.due_ms(message(1, 2), 106), 116);
+    assert_eq!(fixture.network.held_messages().count(), 3);
+    assert_eq!(fixture.release_unclogged(100), [], "link is still clogged");
+    fixture.network.heal();
+    assert_eq!(
+        fixture.release_unclogged(105),
+        [(1, 105), (2, 105), (3, 110)]
+    );
+    assert_eq!(fixture.network.held_messages().count(), 0);
+    assert_eq!(fixture.due_ms(message(1, 2), 106), 116);
 }
 
 #[test]
 fn unclogged_link_respects_bandwidth_limit() {
-    let mut bench = Bench::new(exact(|plan| {
+    let mut fixture = Fixture::new(fixed_latency_plan(|plan| {
         plan.clogged = true;
         plan.bytes_per_ms = 10;
     }));
     for _ in 0..3 {
-        assert!(matches!(bench.send(append(1, 2, 104), 0), Sent::Waiting));
+        assert!(matches!(fixture.send(append(1, 2, 104), 0), Sent::Waiting));
     }
-    bench.network.heal();
-    assert_eq!(bench.release_unclogged(200), [(1, 200), (2, 220), (3, 240)]);
-    assert_eq!(bench.due_ms(append(1, 2, 104), 200), 266);
+    fixture.network.heal();
+    assert_eq!(
+        fixture.release_unclogged(200),
+        [(1, 200), (2, 220), (3, 240)]
+    );
+    assert_eq!(fixture.due_ms(append(1, 2, 104), 200), 266);
 }
 
 #[test]
 fn clogged_link_drops_messages_over_limit() {
-    let mut bench = Bench::new(exact(|plan| plan.clogged = true));
-    for _ in 0..WAITING_MAX {
-        assert!(matches!(bench.send(message(1, 2), 0), Sent::Waiting));
+    let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.clogged = true));
+    for _ in 0..MAX_WAITING {
+        assert!(matches!(fixture.send(message(1, 2), 0), Sent::Waiting));
     }
-    let lost = bench.send(message(1, 2), 0);
+    let lost = fixture.send(message(1, 2), 0);
     assert!(matches!(lost, Sent::Lost(_, LossReason::Full)));
-    assert_eq!(bench.network.counts.clogged, WAITING_MAX as u64);
+    assert_eq!(fixture.network.counts.clogged, MAX_WAITING as u64);
 }
 
 #[test]
 fn renamed_store_keeps_links_and_releases_messages() {
-    let mut bench = Bench::new(exact(|plan| plan.clogged = true));
-    assert!(matches!(bench.send(message(1, 2), 0), Sent::Waiting));
-    bench.network.rename(StoreId::new(2), StoreId::new(9));
+    let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.clogged = true));
+    assert!(matches!(fixture.send(message(1, 2), 0), Sent::Waiting));
+    fixture.network.rename(StoreId::new(2), StoreId::new(9));
     assert_eq!(
-        bench.release_unclogged(50),
+        fixture.release_unclogged(50),
         [(1, 50)],
-        "to a store that is no more"
+        "messages to the old store ID should be released"
     );
-    assert!(matches!(bench.send(message(1, 9), 50), Sent::Waiting));
+    assert!(matches!(fixture.send(message(1, 9), 50), Sent::Waiting));
 }
 
 #[test]
 fn latency_shape_does_not_affect_other_draws() {
     let lost = |shape| {
-        let mut bench = Bench::new(exact(|plan| {
+        let mut fixture = Fixture::new(fixed_latency_plan(|plan| {
             plan.latency_ms_max = 500;
             plan.latency_shape = shape;
             plan.loss_permille = 300;
         }));
-        let mut is_lost = |_| matches!(bench.send(message(1, 2), 0), Sent::Lost(..));
+        let mut is_lost = |_| matches!(fixture.send(message(1, 2), 0), Sent::Lost(..));
         (0..200).map(&mut is_lost).collect::<Vec<bool>>()
     };
     assert_eq!(lost(LatencyShape::Uniform), lost(LatencyShape::LongTail));
@@ -445,26 +456,26 @@ fn latency_shape_does_not_affect_other_draws() {
 
 #[test]
 fn append_delays_chunks_it_overtakes() {
-    let mut bench = Bench::new(exact(|plan| plan.bytes_per_ms = 64));
+    let mut fixture = Fixture::new(fixed_latency_plan(|plan| plan.bytes_per_ms = 64));
     // Each chunk takes 100 ms, each empty append one.
-    assert_eq!(bench.due_ms(chunk(6_400), 0), 110);
-    assert_eq!(bench.due_ms(chunk(6_400), 0), 210);
-    assert_eq!(bench.due_ms(chunk(6_400), 0), 309);
-    assert_eq!(bench.due_ms(empty_append(), 50), 61);
-    assert_eq!(bench.due_ms(empty_append(), 60), 71);
-    assert_eq!(bench.due_ms(empty_append(), 150), 161);
+    assert_eq!(fixture.due_ms(chunk(6_400), 0), 110);
+    assert_eq!(fixture.due_ms(chunk(6_400), 0), 210);
+    assert_eq!(fixture.due_ms(chunk(6_400), 0), 309);
+    assert_eq!(fixture.due_ms(empty_append(), 50), 61);
+    assert_eq!(fixture.due_ms(empty_append(), 60), 71);
+    assert_eq!(fixture.due_ms(empty_append(), 150), 161);
     // The appends delay the next chunk by 3 ms.
-    assert_eq!(bench.due_ms(chunk(6_400), 150), 412);
+    assert_eq!(fixture.due_ms(chunk(6_400), 150), 412);
 }
 
 #[test]
 fn lanes_are_ordered_independently() {
-    let plan = exact(|plan| (plan.latency_ms_min, plan.latency_ms_max) = (1, 200));
-    let mut bench = Bench::new(plan);
+    let plan = fixed_latency_plan(|plan| (plan.latency_ms_min, plan.latency_ms_max) = (1, 200));
+    let mut fixture = Fixture::new(plan);
     let (mut ordinary, mut chunks) = (Vec::new(), Vec::new());
     for _ in 0..20 {
-        chunks.push(bench.due_ms(chunk(640), 0));
-        ordinary.push(bench.due_ms(message(1, 2), 0));
+        chunks.push(fixture.due_ms(chunk(640), 0));
+        ordinary.push(fixture.due_ms(message(1, 2), 0));
     }
     assert!(ordinary.is_sorted() && chunks.is_sorted());
     assert!(

@@ -8,7 +8,7 @@ use miniz_oxide::{deflate::compress_to_vec, inflate::decompress_to_vec_with_limi
 use types::action::Action;
 
 use super::{
-    CHUNK_BYTES_MAX, ExternalInput, HEADER_BYTES, Position, Record, RecordedInput, Recording,
+    ExternalInput, HEADER_BYTES, MAX_CHUNK_BYTES, Position, Record, RecordedInput, Recording,
     RecordingError, encode_chunk,
 };
 
@@ -58,7 +58,7 @@ impl Recording {
 
     /// Decodes a recording in either the chunk format or the share link format.
     pub fn decode_any(bytes: &[u8]) -> Result<Self, RecordingError> {
-        Self::decode(&Self::unpack(bytes, CHUNK_BYTES_MAX)?)
+        Self::decode(&Self::unpack(bytes, MAX_CHUNK_BYTES)?)
     }
 
     /// Decompresses a link into chunks of at most `limit` bytes in total. Bytes that are not a link
@@ -75,7 +75,7 @@ impl Recording {
     /// Reads the version of the engine that produced these chunks, even if this build cannot decode
     /// them.
     #[must_use]
-    pub fn engine_of(chunks: &[u8]) -> Option<u32> {
+    pub fn engine_version(chunks: &[u8]) -> Option<u32> {
         let records = chunks.get(HEADER_BYTES..);
         let records = records.filter(|_| chunks.starts_with(&super::MAGIC))?;
         // The number of records, the variant of the first one, and its first field.

@@ -31,7 +31,7 @@ fn decode(records: &[Record]) -> Result<Recording, RecordingError> {
 
 #[test]
 fn decode_rejects_inconsistent_records() {
-    let hostile: [Vec<Record>; 9] = [
+    let invalid: [Vec<Record>; 9] = [
         vec![],
         vec![checkpoint(0, 0)],
         vec![start()],
@@ -52,7 +52,7 @@ fn decode_rejects_inconsistent_records() {
         vec![start(), step(4, true, 9), checkpoint(3, 9)],
         vec![start(), checkpoint(3, 1 << 52)],
     ];
-    for records in hostile {
+    for records in invalid {
         assert!(decode(&records).is_err(), "{records:?}");
     }
     let good = [
@@ -72,9 +72,9 @@ fn decode_rejects_invalid_cluster() {
         engine_version: ENGINE_VERSION,
         saved: Box::new(saved),
     };
-    let refused = decode(&[start, checkpoint(0, 0)]);
+    let result = decode(&[start, checkpoint(0, 0)]);
     assert!(matches!(
-        refused,
+        result,
         Err(RecordingError::Saved { segment: 1, .. })
     ));
 }
@@ -90,8 +90,10 @@ fn engine_version_offset_is_stable() {
     assert_eq!(&file[..4], b"RPrc");
     // Two records, the first variant, and 300, each as LEB128.
     assert_eq!(file[26..30], [2, 0, 0xac, 0x02]);
-    let link = Recording::decode(&file).expect("it is valid").encode_link();
-    let packed = link.strip_prefix(b"RPln").expect("the mark of links");
+    let link = Recording::decode(&file)
+        .expect("valid recording")
+        .encode_link();
+    let packed = link.strip_prefix(b"RPln").expect("missing link prefix");
     let unpacked = miniz_oxide::inflate::decompress_to_vec(packed).expect("raw DEFLATE");
     assert_eq!(unpacked, file);
 }
@@ -109,10 +111,10 @@ fn decode_rejects_out_of_order_chunks() {
         [first.clone(), first].concat(),
         second,
     ] {
-        let refused = Recording::decode(&wrong);
+        let result = Recording::decode(&wrong);
         assert!(
-            matches!(refused, Err(RecordingError::OutOfOrder { .. })),
-            "{refused:?}"
+            matches!(result, Err(RecordingError::OutOfOrder { .. })),
+            "{result:?}"
         );
     }
 }
@@ -133,7 +135,7 @@ fn decode_rejects_huge_length_before_allocating() {
     chunk.extend_from_slice(&payload);
     assert!(matches!(
         Recording::decode(&chunk),
-        Err(RecordingError::Damaged { .. })
+        Err(RecordingError::Corrupt { .. })
     ));
 }
 
@@ -141,7 +143,7 @@ fn decode_rejects_huge_length_before_allocating() {
 fn unknown_format_error_includes_version() {
     let mut chunk = encode_chunk(1, 0, &[start(), checkpoint(0, 0)]);
     chunk[4] = 9;
-    let other = RecordingError::OtherLayout {
+    let other = RecordingError::UnsupportedFormat {
         found: 9,
         known: RECORDING_VERSION,
     };

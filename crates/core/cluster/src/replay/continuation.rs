@@ -14,7 +14,7 @@ use crate::{
     conductor::Conductor,
     memory_host::MemoryHost,
     node::Node,
-    recording::{ExternalInput, INSTANT_MAX, Recording, Segment},
+    recording::{ExternalInput, MAX_INSTANT, Recording, Segment},
 };
 
 /// A run that is being replayed to the end of its recording.
@@ -23,8 +23,8 @@ pub struct Continuation<N: Node> {
     earlier: Recording,
     segment: Segment,
     setup: N::Setup,
-    place: Cursor,
-    here: Keyframe<N>,
+    cursor: Cursor,
+    current: Keyframe<N>,
 }
 
 /// A run that is ready to continue on a live host.
@@ -45,18 +45,18 @@ impl<N: Node> Continuation<N> {
     ///
     /// Panics if the recording has no segments. A decoded recording always has at least one.
     pub fn new(mut recording: Recording, setup: N::Setup) -> Result<Self, Divergence> {
-        let mut segment = recording.segments.pop().expect("it has a segment");
+        let mut segment = recording.segments.pop().expect("empty recording");
         check_engine(&segment)?;
         // Compare only the run hash: comparing each store's output removes it from the recorder.
         segment.truncate_output_hashes(0);
         let mut conductor = Conductor::resume(segment.saved.clone());
-        conductor.watch();
+        conductor.enable_invariant_checks();
         conductor.record_ui_client();
         conductor.begin();
         Ok(Self {
             earlier: recording,
-            place: Cursor::beginning(0),
-            here: Keyframe::at(conductor),
+            cursor: Cursor::beginning(0),
+            current: Keyframe::new(conductor),
             segment,
             setup,
         })
@@ -66,15 +66,15 @@ impl<N: Node> Continuation<N> {
     pub fn advance(mut self, until: VirtualTime) -> Result<Self, Divergence> {
         let end = self.segment.end;
         let is_last = until >= end.now;
-        let limit = if is_last { INSTANT_MAX } else { until };
-        let mut replayer = self.here.replayer(&self.segment, &self.setup);
-        while replayer.replay_next(&self.segment, &mut self.place, limit)? {}
+        let limit = if is_last { MAX_INSTANT } else { until };
+        let mut replayer = self.current.replayer(&self.segment, &self.setup);
+        while replayer.replay_next(&self.segment, &mut self.cursor, limit)? {}
         replayer.conductor.advance_to(until.min(end.now));
-        self.here = replayer.into_keyframe(&self.segment);
-        let found = self.here.conductor.run_hash();
+        self.current = replayer.into_keyframe(&self.segment);
+        let found = self.current.conductor.run_hash();
         if is_last && found != end.run_hash {
             return Err(Divergence::RunHash {
-                event: self.here.conductor.event(),
+                event: self.current.conductor.event(),
                 found,
                 recorded: end.run_hash,
             });
@@ -85,13 +85,13 @@ impl<N: Node> Continuation<N> {
     /// The time that the replay has reached, and the time at which the recording ends.
     #[must_use]
     pub fn progress(&self) -> (VirtualTime, VirtualTime) {
-        (self.here.conductor.now(), self.segment.end.now)
+        (self.current.conductor.now(), self.segment.end.now)
     }
 
     /// The time of the user's next action, except for reads and writes of keys.
     #[must_use]
     pub fn next_action(&self) -> Option<VirtualTime> {
-        let next = self.segment.inputs[self.place.inputs..].iter();
+        let next = self.segment.inputs[self.cursor.inputs..].iter();
         let mut next = next.filter(|event| match &event.input {
             ExternalInput::Act(action) => !matches!(action, Action::Submit { .. }),
             _ => false,
@@ -101,7 +101,7 @@ impl<N: Node> Continuation<N> {
 
     /// Returns the frame for the current instant, including everything since the previous frame.
     pub fn frame(&mut self) -> Frame {
-        self.here.conductor.frame()
+        self.current.conductor.frame()
     }
 
     /// Hands the run over to the next host. Call this when the replay has reached the end.
@@ -112,7 +112,7 @@ impl<N: Node> Continuation<N> {
             machines,
             late,
             ..
-        } = self.here;
+        } = self.current;
         Continued {
             host: MemoryHost::take_over(self.setup, &mut conductor, machines, late),
             earlier: self.earlier.encode(),

@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 use types::{
     disk::DiskImage,
     event::EventId,
-    frame::{Frame, Happening, WhyTopic},
+    frame::{Frame, TimelineItem, WhyTopic},
     id::{RegionId, StoreId},
     io::Output,
     sorted::SortedMap,
@@ -20,20 +20,20 @@ use types::{
 };
 
 use super::{
-    Divergence, Replayer, SegmentEnd, check_engine, first_conductor, why::Causes,
+    Divergence, Replayer, SegmentEnd, check_engine, initial_conductor, why::Causes,
     why_entry::EntryHistory,
 };
 use crate::{
     conductor::Conductor,
     node::{Machine, Node},
-    recording::{Checkpoint, ExternalInput, INSTANT_MAX, Recording, RecordingError, Segment},
+    recording::{Checkpoint, ExternalInput, MAX_INSTANT, Recording, RecordingError, Segment},
     round::Next,
     saved::SavedCluster,
 };
 
 /// The maximum number of keyframes. Each takes up to 2 MB under load. A playback that follows a
 /// live run reaches this limit after two minutes.
-const KEYFRAMES_MAX: usize = 24;
+const MAX_KEYFRAMES: usize = 24;
 /// The minimum virtual time between keyframes, in microseconds.
 const KEYFRAME_INTERVAL_US: u64 = 500_000;
 /// The virtual time between keyframes while the seek target is far away, in microseconds.
@@ -110,7 +110,7 @@ pub(super) struct Keyframe<N> {
     pub(super) machines: SortedMap<StoreId, Machine<N>>,
     pub(super) late: SortedMap<StoreId, Box<Output>>,
     /// The number of the segment's recorded outputs that precede this keyframe.
-    answers: usize,
+    outputs: usize,
 }
 
 /// A recording with a seekable current position.
@@ -118,19 +118,19 @@ pub struct Playback<N: Node> {
     recording: Recording,
     setup: N::Setup,
     keyframes: BTreeMap<Cursor, Keyframe<N>>,
-    here: Option<(Cursor, Keyframe<N>)>,
+    current: Option<(Cursor, Keyframe<N>)>,
 }
 
 impl<N: Node> Playback<N> {
-    /// Creates a playback that has no position until [`Playback::go`] is called. `setup` must match
-    /// the recorded run.
+    /// Creates a playback that has no position until [`Playback::seek`] is called. `setup` must
+    /// match the recorded run.
     #[must_use]
     pub const fn new(recording: Recording, setup: N::Setup) -> Self {
         Self {
             recording,
             setup,
             keyframes: BTreeMap::new(),
-            here: None,
+            current: None,
         }
     }
 
@@ -142,23 +142,23 @@ impl<N: Node> Playback<N> {
     }
 
     /// Seeks to `goal`. On error, the current position is unchanged.
-    pub fn go(&mut self, goal: Goal) -> Result<(), SeekError> {
+    pub fn seek(&mut self, goal: Goal) -> Result<(), SeekError> {
         match goal {
             Goal::Time(now) => {
                 let segment = self.segment_at(now);
-                self.play(segment, Target::Time(now))
+                self.replay_to(segment, Target::Time(now))
             }
             Goal::Event { event, now } => {
                 let mut segments = self.recording.segments.iter();
-                let segment = segments.position(|it| it.segment == event.segment);
+                let segment = segments.position(|item| item.segment == event.segment);
                 let segment = segment
                     .filter(|nth| event.seq <= self.recording.segments[*nth].end.seq)
                     .ok_or(SeekError::NoSuchEvent { event })?;
-                self.play(segment, Target::Event(event.seq, now))
+                self.replay_to(segment, Target::Event(event.seq, now))
             }
-            Goal::Forward => self.forward(),
-            Goal::End => self.play(self.recording.segments.len() - 1, Target::End),
-            Goal::Back => self.back(),
+            Goal::Forward => self.step_forward(),
+            Goal::End => self.replay_to(self.recording.segments.len() - 1, Target::End),
+            Goal::Back => self.step_back(),
             Goal::Search { until, is_later } => self.search(until, is_later),
         }
     }
@@ -175,11 +175,11 @@ impl<N: Node> Playback<N> {
     /// Drops the segment's output hashes up to the current position. They have already been
     /// verified, and they dominate the recording's size: 1 MB per minute at 50 writes per second.
     pub fn discard_compared_hashes(&mut self) {
-        if let Some((place, here)) = &self.here {
-            let segment = &mut self.recording.segments[place.segment];
-            let compared = here.answers.saturating_sub(segment.answers_forgotten);
-            segment.answers.drain(..compared);
-            segment.answers_forgotten += compared;
+        if let Some((cursor, current)) = &self.current {
+            let segment = &mut self.recording.segments[cursor.segment];
+            let compared = current.outputs.saturating_sub(segment.discarded_outputs);
+            segment.outputs.drain(..compared);
+            segment.discarded_outputs += compared;
         }
     }
 
@@ -194,14 +194,14 @@ impl<N: Node> Playback<N> {
 
     /// The user's actions, oldest first.
     #[must_use]
-    pub fn actions(&self) -> Vec<Happening> {
+    pub fn actions(&self) -> Vec<TimelineItem> {
         let segments = self.recording.segments.iter();
         let inputs = segments.flat_map(|segment| {
             let inputs = segment.inputs.iter();
             inputs.map(move |input| (segment.segment, input))
         });
         let actions = inputs.filter_map(|(segment, input)| match &input.input {
-            ExternalInput::Act(action) => Some(Happening::Act {
+            ExternalInput::Act(action) => Some(TimelineItem::Act {
                 at: input.at.now,
                 event: EventId {
                     segment,
@@ -221,66 +221,67 @@ impl<N: Node> Playback<N> {
         begun.count().saturating_sub(1)
     }
 
-    fn place(&self) -> Cursor {
-        let here = self.here.as_ref().map(|(place, _)| *place);
-        here.unwrap_or(Cursor::beginning(0))
+    fn cursor(&self) -> Cursor {
+        let current = self.current.as_ref().map(|(cursor, _)| *cursor);
+        current.unwrap_or(Cursor::beginning(0))
     }
 
-    fn forward(&mut self) -> Result<(), SeekError> {
-        let here = self.place();
-        let last = self.recording.segments[here.segment].end.seq;
-        if here.seq < last {
-            self.play(here.segment, Target::Event(here.seq + 1, None))
-        } else if here.segment + 1 < self.recording.segments.len() {
-            self.play(here.segment + 1, Target::Event(0, None))
+    fn step_forward(&mut self) -> Result<(), SeekError> {
+        let current = self.cursor();
+        let last = self.recording.segments[current.segment].end.seq;
+        if current.seq < last {
+            self.replay_to(current.segment, Target::Event(current.seq + 1, None))
+        } else if current.segment + 1 < self.recording.segments.len() {
+            self.replay_to(current.segment + 1, Target::Event(0, None))
         } else {
-            self.play(here.segment, Target::Time(INSTANT_MAX))
+            self.replay_to(current.segment, Target::Time(MAX_INSTANT))
         }
     }
 
-    fn back(&mut self) -> Result<(), SeekError> {
-        let here = self.place();
-        if here.seq == 0 {
-            let Some(before) = here.segment.checked_sub(1) else {
-                return self.play(0, Target::Event(0, None));
+    fn step_back(&mut self) -> Result<(), SeekError> {
+        let current = self.cursor();
+        if current.seq == 0 {
+            let Some(before) = current.segment.checked_sub(1) else {
+                return self.replay_to(0, Target::Event(0, None));
             };
-            return self.play(before, Target::Time(INSTANT_MAX));
+            return self.replay_to(before, Target::Time(MAX_INSTANT));
         }
         // The end of the previous round can only be found by replaying.
-        let (mut place, keyframe) = self.start(here.segment, Target::Event(here.seq, None));
-        let segment = &self.recording.segments[here.segment];
+        let (mut cursor, keyframe) =
+            self.nearest_keyframe(current.segment, Target::Event(current.seq, None));
+        let segment = &self.recording.segments[current.segment];
         let mut replayer = keyframe.replayer(segment, &self.setup);
-        let mut before = place.seq;
-        while replayer.replay_next(segment, &mut place, INSTANT_MAX)? {
+        let mut before = cursor.seq;
+        while replayer.replay_next(segment, &mut cursor, MAX_INSTANT)? {
             if replayer.conductor.is_round_open() {
                 continue;
             }
-            if place.seq >= here.seq {
+            if cursor.seq >= current.seq {
                 break;
             }
-            before = place.seq;
+            before = cursor.seq;
         }
-        self.play(here.segment, Target::Event(before, None))
+        self.replay_to(current.segment, Target::Event(before, None))
     }
 
     /// Returns the latest keyframe in `segment` before `until`, or the start of the segment.
-    fn start(&self, segment: usize, until: Target) -> (Cursor, Keyframe<N>) {
-        let here = self
-            .here
+    fn nearest_keyframe(&self, segment: usize, until: Target) -> (Cursor, Keyframe<N>) {
+        let current = self
+            .current
             .as_ref()
-            .map(|(place, keyframe)| (place, keyframe));
-        let known = self.keyframes.iter().chain(here);
-        let earlier = known.filter(|(place, keyframe)| {
-            place.segment == segment
+            .map(|(cursor, keyframe)| (cursor, keyframe));
+        let known = self.keyframes.iter().chain(current);
+        let earlier = known.filter(|(cursor, keyframe)| {
+            cursor.segment == segment
                 && match until {
                     Target::Time(now) => keyframe.conductor.now() <= now,
                     Target::End => true,
                     // At the same event, the user may have acted already.
-                    Target::Event(seq, _) => place.seq < seq,
+                    Target::Event(seq, _) => cursor.seq < seq,
                 }
         });
-        match earlier.max_by_key(|(place, _)| **place) {
-            Some((place, keyframe)) => (*place, keyframe.clone()),
+        match earlier.max_by_key(|(cursor, _)| **cursor) {
+            Some((cursor, keyframe)) => (*cursor, keyframe.clone()),
             None => {
                 let first = Keyframe::first(&self.recording.segments[segment]);
                 (Cursor::beginning(segment), first)
@@ -288,51 +289,52 @@ impl<N: Node> Playback<N> {
         }
     }
 
-    fn play(&mut self, nth: usize, until: Target) -> Result<(), SeekError> {
+    fn replay_to(&mut self, nth: usize, until: Target) -> Result<(), SeekError> {
         check_engine(&self.recording.segments[nth])?;
-        let (mut place, keyframe) = self.start(nth, until);
+        let (mut cursor, keyframe) = self.nearest_keyframe(nth, until);
         let segment = &self.recording.segments[nth];
         let mut replayer = keyframe.replayer(segment, &self.setup);
         let begin = replayer.conductor.now();
-        let far_apart =
-            FAR_INTERVAL_US.max(until.remaining_us(segment, &replayer) / KEYFRAMES_MAX as u64);
+        let max_interval =
+            FAR_INTERVAL_US.max(until.remaining_us(segment, &replayer) / MAX_KEYFRAMES as u64);
         // The time of the last keyframe. The starting point may already have one.
-        let mut kept = self.keyframes.contains_key(&place).then_some(begin);
+        let mut last_keyframe_at = self.keyframes.contains_key(&cursor).then_some(begin);
         while !until.is_reached(&replayer.conductor) {
             let now = replayer.conductor.now();
-            let apart = match until {
+            let interval = match until {
                 // The user is not browsing near this goal, so few keyframes are needed.
-                Target::End => far_apart,
+                Target::End => max_interval,
                 _ => (until.remaining_us(segment, &replayer) / 4)
-                    .clamp(KEYFRAME_INTERVAL_US, far_apart),
+                    .clamp(KEYFRAME_INTERVAL_US, max_interval),
             };
-            let is_due = kept.is_none_or(|kept| now.since(kept) >= apart);
+            let is_due = last_keyframe_at
+                .is_none_or(|last_keyframe_at| now.since(last_keyframe_at) >= interval);
             if is_due && !replayer.conductor.is_round_open() {
                 drop(replayer.conductor.take_history());
                 replayer
                     .machines
                     .values_mut()
                     .for_each(Machine::shrink_copies);
-                let keyframe = Keyframe::of(&replayer, segment);
-                keep(&mut self.keyframes, place, keyframe);
-                kept = Some(now);
+                let keyframe = Keyframe::capture(&replayer, segment);
+                insert_keyframe(&mut self.keyframes, cursor, keyframe);
+                last_keyframe_at = Some(now);
             }
-            if !replayer.replay_next(segment, &mut place, until.time())? {
+            if !replayer.replay_next(segment, &mut cursor, until.time())? {
                 break;
             }
         }
         match until {
-            Target::Event(_, Some(now)) => replayer.advance_clock(segment, &mut place, now)?,
+            Target::Event(_, Some(now)) => replayer.advance_clock(segment, &mut cursor, now)?,
             Target::Event(_, None) => {}
             Target::Time(now) => replayer.conductor.advance_to(now.min(segment.end.now)),
             Target::End => replayer.conductor.advance_to(segment.end.now),
         }
-        self.here = Some((place, replayer.into_keyframe(segment)));
+        self.current = Some((cursor, replayer.into_keyframe(segment)));
         Ok(())
     }
 
-    fn shown(&self) -> Option<&Keyframe<N>> {
-        self.here.as_ref().map(|(_, keyframe)| keyframe)
+    fn current_keyframe(&self) -> Option<&Keyframe<N>> {
+        self.current.as_ref().map(|(_, keyframe)| keyframe)
     }
 
     /// The hashes at the current position, which match those of the recorded run.
@@ -342,7 +344,7 @@ impl<N: Node> Playback<N> {
             conductor,
             machines,
             ..
-        } = self.shown()?;
+        } = self.current_keyframe()?;
         Some(SegmentEnd::new(conductor, |store| {
             machines.get(&store)?.node()
         }))
@@ -350,54 +352,58 @@ impl<N: Node> Playback<N> {
 
     /// The frame at the current position, showing `region` if it exists at that point.
     pub fn frame(&mut self, region: Option<RegionId>) -> Option<Frame> {
-        let (_, here) = self.here.as_mut()?;
+        let (_, current) = self.current.as_mut()?;
         if let Some(region) = region {
-            here.conductor.show(region);
+            current.conductor.show(region);
         }
-        Some(here.conductor.frame())
+        Some(current.conductor.frame())
     }
 
     /// Returns the chain of causes for `topic` in `region` at the current position, oldest first.
-    pub fn why(&self, topic: WhyTopic, region: RegionId) -> Result<Vec<Happening>, SeekError> {
-        let Some(shown) = self.shown() else {
+    pub fn explain(
+        &self,
+        topic: WhyTopic,
+        region: RegionId,
+    ) -> Result<Vec<TimelineItem>, SeekError> {
+        let Some(keyframe) = self.current_keyframe() else {
             return Ok(Vec::new());
         };
-        let mut conductor = shown.conductor.clone();
+        let mut conductor = keyframe.conductor.clone();
         conductor.show(region);
         let frame = conductor.frame();
         let mut history = Causes::new(region);
         let mut entries = EntryHistory::new(region, topic, &frame);
-        let here = self.place();
+        let current = self.cursor();
         // A reload restarts every store, so earlier segments contain no causes.
-        let segment = &self.recording.segments[here.segment];
+        let segment = &self.recording.segments[current.segment];
         let mut replayer = Keyframe::<N>::first(segment).replayer(segment, &self.setup);
-        let mut place = Cursor::beginning(here.segment);
+        let mut cursor = Cursor::beginning(current.segment);
         // Include the last round and its outputs.
-        while place < here || replayer.conductor.is_round_open() {
-            let before = place.inputs;
-            if !replayer.replay_next(segment, &mut place, INSTANT_MAX)? {
+        while cursor < current || replayer.conductor.is_round_open() {
+            let before = cursor.inputs;
+            if !replayer.replay_next(segment, &mut cursor, MAX_INSTANT)? {
                 break;
             }
             for fact in replayer.conductor.take_facts() {
                 match topic {
                     WhyTopic::Entry(..) | WhyTopic::Operation(_) => {
                         let operation_of = |request| replayer.conductor.ui_operation(request);
-                        entries.fact(fact, operation_of);
+                        entries.on_fact(fact, operation_of);
                     }
-                    _ => history.fact(fact),
+                    _ => history.on_fact(fact),
                 }
             }
-            for input in &segment.inputs[before..place.inputs] {
+            for input in &segment.inputs[before..cursor.inputs] {
                 if let ExternalInput::Act(action) = &input.input {
-                    entries.act(input.at.now, replayer.event(), action);
-                    history.act(input.at.now, replayer.event(), action.clone());
+                    entries.on_action(input.at.now, replayer.event(), action);
+                    history.on_action(input.at.now, replayer.event(), action.clone());
                 }
             }
             drop(replayer.conductor.take_history());
         }
         Ok(match topic {
-            WhyTopic::Entry(..) | WhyTopic::Operation(_) => entries.answer(&frame),
-            _ => history.answer(topic, &frame),
+            WhyTopic::Entry(..) | WhyTopic::Operation(_) => entries.into_chain(&frame),
+            _ => history.into_chain(topic, &frame),
         })
     }
 
@@ -410,14 +416,14 @@ impl<N: Node> Playback<N> {
     /// Returns a recording of the current segment, truncated at the current position.
     #[must_use]
     pub fn excerpt(&self) -> Option<Recording> {
-        let (place, here) = self.here.as_ref()?;
-        let mut segment = self.recording.segments[place.segment].clone();
-        segment.inputs.truncate(place.inputs);
-        segment.truncate_output_hashes(here.answers);
+        let (cursor, current) = self.current.as_ref()?;
+        let mut segment = self.recording.segments[cursor.segment].clone();
+        segment.inputs.truncate(cursor.inputs);
+        segment.truncate_output_hashes(current.outputs);
         segment.end = Checkpoint {
-            seq: place.seq,
-            now: here.conductor.now(),
-            run_hash: here.conductor.run_hash(),
+            seq: cursor.seq,
+            now: current.conductor.now(),
+            run_hash: current.conductor.run_hash(),
         };
         let segments = vec![segment];
         Some(Recording { segments })
@@ -427,50 +433,57 @@ impl<N: Node> Playback<N> {
     /// segment; elsewhere, it returns `true`.
     #[must_use]
     pub fn matches_recording(&self) -> bool {
-        let Some((place, here)) = &self.here else {
+        let Some((cursor, current)) = &self.current else {
             return true;
         };
-        let end = self.recording.segments[place.segment].end;
-        place.seq != end.seq || here.conductor.run_hash() == end.run_hash
+        let end = self.recording.segments[cursor.segment].end;
+        cursor.seq != end.seq || current.conductor.run_hash() == end.run_hash
     }
 
     /// The saved cluster state and disk images at the current position.
     #[must_use]
     pub fn saved(&self) -> Option<(SavedCluster, Vec<(StoreId, DiskImage)>)> {
-        let here = self.shown()?;
-        let disks = here.machines.iter();
+        let current = self.current_keyframe()?;
+        let disks = current.machines.iter();
         let disks = disks.map(|(store, machine)| (*store, machine.disk().image()));
-        Some((here.conductor.saved(), disks.collect()))
+        Some((current.conductor.saved(), disks.collect()))
     }
 
     /// A store's node at the current position, or `None` if it was down.
     #[must_use]
     pub fn node(&self, store: StoreId) -> Option<&N> {
-        self.shown()?.machines.get(&store)?.node()
+        self.current_keyframe()?.machines.get(&store)?.node()
     }
 
     /// A store's disk image at the current position.
     #[must_use]
     pub fn disk(&self, store: StoreId) -> Option<DiskImage> {
-        Some(self.shown()?.machines.get(&store)?.disk().image())
+        Some(
+            self.current_keyframe()?
+                .machines
+                .get(&store)?
+                .disk()
+                .image(),
+        )
     }
 }
 
 /// Adds a keyframe, evicting the least useful one if over the limit.
-fn keep<N: Node>(
+fn insert_keyframe<N: Node>(
     keyframes: &mut BTreeMap<Cursor, Keyframe<N>>,
-    place: Cursor,
+    cursor: Cursor,
     keyframe: Keyframe<N>,
 ) {
-    let here = keyframe.conductor.now().get();
-    keyframes.insert(place, keyframe);
-    while keyframes.len() > KEYFRAMES_MAX {
+    let current = keyframe.conductor.now().get();
+    keyframes.insert(cursor, keyframe);
+    while keyframes.len() > MAX_KEYFRAMES {
         let costs: Vec<Cost> = keyframes.values().map(Keyframe::cost).collect();
-        let least = pick_eviction(&costs, here).and_then(|nth| keyframes.keys().nth(nth).copied());
-        let Some(least) = least else {
+        let victim =
+            pick_eviction(&costs, current).and_then(|nth| keyframes.keys().nth(nth).copied());
+        let Some(victim) = victim else {
             return;
         };
-        keyframes.remove(&least);
+        keyframes.remove(&victim);
     }
 }
 
@@ -483,17 +496,17 @@ struct Cost {
 }
 
 /// Picks the keyframe to evict: the one whose removal leaves the smallest gap relative to its
-/// distance from `here`. The first and last keyframes are never evicted.
+/// distance from `current`. The first and last keyframes are never evicted.
 ///
 /// Large keyframes are evicted sooner, because distant keyframes share no entries. This favors the
 /// small ones taken just after a compaction.
-fn pick_eviction(keyframes: &[Cost], here: u64) -> Option<usize> {
-    let least = keyframes.windows(3).enumerate().min_by_key(|(_, three)| {
-        let gap = u128::from(three[2].us.saturating_sub(three[0].us));
-        let distance = u128::from(three[1].us.abs_diff(here).saturating_add(NEAR_US));
-        (gap << 32) / (distance * u128::from(three[1].rows + KEYFRAME_OVERHEAD_ROWS))
+fn pick_eviction(keyframes: &[Cost], current: u64) -> Option<usize> {
+    let victim = keyframes.windows(3).enumerate().min_by_key(|(_, window)| {
+        let gap = u128::from(window[2].us.saturating_sub(window[0].us));
+        let distance = u128::from(window[1].us.abs_diff(current).saturating_add(NEAR_US));
+        (gap << 32) / (distance * u128::from(window[1].rows + KEYFRAME_OVERHEAD_ROWS))
     });
-    least.map(|(nth, _)| nth + 1)
+    victim.map(|(nth, _)| nth + 1)
 }
 
 /// How far to play.
@@ -520,9 +533,9 @@ impl Target {
             Self::Time(now) => now.since(replayer.conductor.now()).min(left),
             Self::End => left,
             Self::Event(seq, _) => {
-                let here = replayer.event().seq;
-                let events = segment.end.seq.saturating_sub(here).max(1);
-                left / events * seq.saturating_sub(here)
+                let current = replayer.event().seq;
+                let events = segment.end.seq.saturating_sub(current).max(1);
+                left / events * seq.saturating_sub(current)
             }
         }
     }
@@ -530,7 +543,7 @@ impl Target {
     const fn time(self) -> VirtualTime {
         match self {
             Self::Time(now) => now,
-            Self::Event(..) | Self::End => INSTANT_MAX,
+            Self::Event(..) | Self::End => MAX_INSTANT,
         }
     }
 }
@@ -538,26 +551,26 @@ impl Target {
 impl<N: Node> Keyframe<N> {
     /// The beginning of a segment.
     fn first(segment: &Segment) -> Self {
-        Self::at(first_conductor(segment))
+        Self::new(initial_conductor(segment))
     }
 
     /// Creates a keyframe with no machines.
-    pub(super) const fn at(conductor: Conductor) -> Self {
+    pub(super) const fn new(conductor: Conductor) -> Self {
         Self {
             conductor,
             machines: SortedMap::new(),
             late: SortedMap::new(),
-            answers: 0,
+            outputs: 0,
         }
     }
 
     /// Copies the replayer's current state. No round may be open.
-    fn of(replayer: &Replayer<'_, N>, segment: &Segment) -> Self {
+    fn capture(replayer: &Replayer<'_, N>, segment: &Segment) -> Self {
         Self {
             conductor: replayer.conductor.clone(),
             machines: replayer.machines.clone(),
             late: replayer.late.clone(),
-            answers: replayer.answers_passed(segment),
+            outputs: replayer.outputs_consumed(segment),
         }
     }
 
@@ -570,29 +583,29 @@ impl<N: Node> Keyframe<N> {
     }
 
     pub(super) fn replayer<'a>(self, segment: &'a Segment, setup: &'a N::Setup) -> Replayer<'a, N> {
-        let forgotten = segment.answers_forgotten;
+        let to_skip = segment.discarded_outputs;
         Replayer {
             conductor: self.conductor,
             setup,
             machines: self.machines,
-            answers: SortedMap::new(),
+            outputs: SortedMap::new(),
             late: self.late,
-            forgotten: forgotten.saturating_sub(self.answers),
-            recorded: segment.answers[self.answers.saturating_sub(forgotten)..].iter(),
+            to_skip: to_skip.saturating_sub(self.outputs),
+            recorded: segment.outputs[self.outputs.saturating_sub(to_skip)..].iter(),
             has_hashes: segment.output_hash_count() > 0,
         }
     }
 }
 
 impl<N: Node> Replayer<'_, N> {
-    fn answers_passed(&self, segment: &Segment) -> usize {
-        segment.output_hash_count() - self.forgotten - self.recorded.len()
+    fn outputs_consumed(&self, segment: &Segment) -> usize {
+        segment.output_hash_count() - self.to_skip - self.recorded.len()
     }
 
     /// Converts the current state into a keyframe. No round may be open.
     pub(super) fn into_keyframe(self, segment: &Segment) -> Keyframe<N> {
         Keyframe {
-            answers: self.answers_passed(segment),
+            outputs: self.outputs_consumed(segment),
             conductor: self.conductor,
             machines: self.machines,
             late: self.late,
@@ -603,13 +616,14 @@ impl<N: Node> Replayer<'_, N> {
     pub(super) fn replay_next(
         &mut self,
         segment: &Segment,
-        place: &mut Cursor,
+        cursor: &mut Cursor,
         until: VirtualTime,
     ) -> Result<bool, Divergence> {
-        let here = self.event().seq;
+        let current = self.event().seq;
         let is_open = self.conductor.is_round_open();
-        let next = segment.inputs.get(place.inputs);
-        if let Some(input) = next.filter(|it| it.at.seq == here && it.at.closed != is_open) {
+        let next = segment.inputs.get(cursor.inputs);
+        if let Some(input) = next.filter(|item| item.at.seq == current && item.at.closed != is_open)
+        {
             // A single step can process an event that is due later.
             let due = match input.input {
                 ExternalInput::Step => self.conductor.next_at().unwrap_or_default(),
@@ -622,21 +636,21 @@ impl<N: Node> Replayer<'_, N> {
                 self.conductor.advance_to(input.at.now);
             }
             self.apply_input(input)?;
-            place.inputs += 1;
+            cursor.inputs += 1;
         } else if is_open {
-            self.close()?;
-        } else if here >= segment.end.seq {
+            self.close_round()?;
+        } else if current >= segment.end.seq {
             return Ok(false);
         } else {
             let limit = next.map_or(segment.end.now, |next| next.at.now);
             match self.conductor.next(limit.min(until)) {
                 Next::Round(round) => self.dispatch(&round)?,
-                Next::Held(owed) => self.finish_writes(&owed)?,
+                Next::Held(pending) => self.finish_writes(&pending)?,
                 Next::Idle { .. } if limit > until => return Ok(false),
                 Next::Idle { .. } => return Err(self.position_missed(segment.end.seq, false)),
             }
         }
-        place.seq = self.event().seq;
+        cursor.seq = self.event().seq;
         Ok(true)
     }
 
@@ -645,18 +659,18 @@ impl<N: Node> Replayer<'_, N> {
     fn advance_clock(
         &mut self,
         segment: &Segment,
-        place: &mut Cursor,
+        cursor: &mut Cursor,
         now: VirtualTime,
     ) -> Result<(), Divergence> {
-        while let Some(input) = segment.inputs.get(place.inputs) {
+        while let Some(input) = segment.inputs.get(cursor.inputs) {
             let at = input.at;
-            let is_here = at.seq == place.seq && at.closed && at.now <= now;
-            if !is_here || input.input == ExternalInput::Step {
+            let is_at_cursor = at.seq == cursor.seq && at.closed && at.now <= now;
+            if !is_at_cursor || input.input == ExternalInput::Step {
                 break;
             }
             self.conductor.advance_to(at.now);
             self.apply_input(input)?;
-            place.inputs += 1;
+            cursor.inputs += 1;
         }
         self.conductor.advance_to(now);
         Ok(())
@@ -665,16 +679,16 @@ impl<N: Node> Replayer<'_, N> {
 
 #[cfg(test)]
 mod tests {
-    use super::{Cost, FAR_INTERVAL_US, KEYFRAMES_MAX, pick_eviction};
+    use super::{Cost, FAR_INTERVAL_US, MAX_KEYFRAMES, pick_eviction};
 
-    /// Adds a keyframe time with the same eviction policy as [`super::keep`].
-    fn keep(times: &mut Vec<u64>, now: u64) {
+    /// Adds a keyframe time with the same eviction policy as [`super::insert_keyframe`].
+    fn insert_keyframe(times: &mut Vec<u64>, now: u64) {
         if let Err(nth) = times.binary_search(&now) {
             times.insert(nth, now);
         }
-        while times.len() > KEYFRAMES_MAX {
+        while times.len() > MAX_KEYFRAMES {
             let costs: Vec<Cost> = times.iter().map(|&us| Cost { us, rows: 0 }).collect();
-            times.remove(pick_eviction(&costs, now).expect("there are enough"));
+            times.remove(pick_eviction(&costs, now).expect("no keyframe to evict"));
         }
     }
 
@@ -684,19 +698,19 @@ mod tests {
         let end = 600 * SECOND;
         let mut times = Vec::new();
         for now in (0..=end).step_by(FAR_INTERVAL_US as usize) {
-            keep(&mut times, now);
+            insert_keyframe(&mut times, now);
         }
         // Simulate a user seeking near the end.
         for nth in 0..200 {
-            keep(&mut times, end - nth * 7_919_000 % (10 * SECOND));
+            insert_keyframe(&mut times, end - nth * 7_919_000 % (10 * SECOND));
         }
-        let apart = |from: u64| {
-            let gaps = times.windows(2).filter(|two| two[0] >= from);
-            gaps.map(|two| two[1] - two[0])
+        let max_gap = |from: u64| {
+            let gaps = times.windows(2).filter(|pair| pair[0] >= from);
+            gaps.map(|pair| pair[1] - pair[0])
                 .max()
-                .expect("there are some")
+                .expect("no gaps in range")
         };
-        assert!(apart(0) <= 80 * SECOND, "{times:?}");
-        assert!(apart(end - 10 * SECOND) <= 3 * SECOND, "{times:?}");
+        assert!(max_gap(0) <= 80 * SECOND, "{times:?}");
+        assert!(max_gap(end - 10 * SECOND) <= 3 * SECOND, "{times:?}");
     }
 }

@@ -4,7 +4,7 @@
 use types::{
     action::{Action, OperationId},
     event::EventId,
-    frame::{FactFrame, Frame, Happening, WhyTopic},
+    frame::{FactFrame, Frame, TimelineItem, WhyTopic},
     id::{RegionId, StoreId},
     raft::{CommitEvidence, EntryBrief, EntryKind, LogPosition, RaftFact, Role},
     sorted::SortedSet,
@@ -13,7 +13,7 @@ use types::{
     view::FactBody,
 };
 
-use super::why::LINKS_MAX;
+use super::why::MAX_CHAIN_LENGTH;
 
 /// The facts and actions about one entry or operation, oldest first.
 pub(super) struct EntryHistory {
@@ -23,20 +23,20 @@ pub(super) struct EntryHistory {
     entry: Option<LogPosition>,
     /// The leader that appended the entry.
     proposer: Option<StoreId>,
-    links: Vec<Happening>,
+    links: Vec<TimelineItem>,
     /// The stores for which `links` already has a commit of the entry.
     committed: SortedSet<StoreId>,
     /// The most recent election win, which explains the new leader's no-op entry.
-    won: Option<Box<FactFrame>>,
-    submissions: Vec<Happening>,
+    election_win: Option<Box<FactFrame>>,
+    submissions: Vec<TimelineItem>,
 }
 
 impl EntryHistory {
     /// Creates an empty history for a question asked at `frame`.
     pub(super) fn new(region: RegionId, topic: WhyTopic, frame: &Frame) -> Self {
         let entry = match topic {
-            WhyTopic::Entry(asked, index) => {
-                let store = frame.stores.iter().find(|store| store.id == asked);
+            WhyTopic::Entry(target, index) => {
+                let store = frame.stores.iter().find(|store| store.id == target);
                 let mut entries = store.iter().flat_map(|store| &store.entries);
                 entries.find(|entry| entry.index == index).map(position)
             }
@@ -49,20 +49,21 @@ impl EntryHistory {
             proposer: None,
             links: Vec::new(),
             committed: SortedSet::new(),
-            won: None,
+            election_win: None,
             submissions: Vec::new(),
         }
     }
 
-    pub(super) fn act(&mut self, at: VirtualTime, event: EventId, action: &Action) {
+    pub(super) fn on_action(&mut self, at: VirtualTime, event: EventId, action: &Action) {
         if let Action::Submit { .. } = action {
             let action = action.clone();
-            self.submissions.push(Happening::Act { at, event, action });
+            self.submissions
+                .push(TimelineItem::Act { at, event, action });
         }
     }
 
     /// Adds a fact if it is relevant. `operation_of` maps a UI client request to its operation.
-    pub(super) fn fact(
+    pub(super) fn on_fact(
         &mut self,
         fact: FactFrame,
         operation_of: impl Fn(RequestId) -> Option<OperationId>,
@@ -73,29 +74,30 @@ impl EntryHistory {
         let store = fact.store;
         let is_link = match &fact.fact.body {
             FactBody::Proposed { request, at } => {
-                let is_it = self.is_proposal(*request, *at, operation_of);
-                if is_it {
+                let is_match = self.is_proposal(*request, *at, operation_of);
+                if is_match {
                     self.proposer = Some(store);
                 }
-                is_it
+                is_match
             }
             FactBody::Raft(RaftFact::RoleChanged {
                 role: Role::Leader, ..
             }) => {
-                self.won = Some(Box::new(fact));
+                self.election_win = Some(Box::new(fact));
                 return;
             }
             FactBody::Raft(RaftFact::Appended { entries, .. }) => {
-                let is_it = |entry: &&EntryBrief| Some(position(entry)) == self.entry;
-                let entry = entries.iter().find(is_it);
-                let won = self.won.take_if(|won| {
-                    won.store == store && entry.is_some_and(|entry| entry.kind == EntryKind::NoOp)
+                let is_match = |entry: &&EntryBrief| Some(position(entry)) == self.entry;
+                let entry = entries.iter().find(is_match);
+                let election_win = self.election_win.take_if(|election_win| {
+                    election_win.store == store
+                        && entry.is_some_and(|entry| entry.kind == EntryKind::NoOp)
                 });
-                if let Some(won) = won {
+                if let Some(election_win) = election_win {
                     self.proposer = Some(store);
-                    self.links.push(Happening::Fact(won));
+                    self.links.push(TimelineItem::Fact(election_win));
                 }
-                matches!(self.topic, WhyTopic::Entry(asked, _) if asked == store)
+                matches!(self.topic, WhyTopic::Entry(target, _) if target == store)
                     && entry.is_some()
                     && self.proposer != Some(store)
             }
@@ -105,16 +107,16 @@ impl EntryHistory {
                     && self.entry.is_some_and(|entry| *from <= entry.index)
             }
             FactBody::Raft(RaftFact::Committed { to, evidence, .. }) => {
-                let is_it = self.entry.is_some_and(|entry| *to >= entry.index);
-                let is_asked = matches!(self.topic, WhyTopic::Entry(asked, _) if asked == store);
+                let is_match = self.entry.is_some_and(|entry| *to >= entry.index);
+                let is_target = matches!(self.topic, WhyTopic::Entry(target, _) if target == store);
                 let is_quorum = matches!(evidence, CommitEvidence::Quorum { .. });
-                let is_first = is_quorum && self.committed.is_empty() || is_asked;
-                is_it && is_first && self.committed.insert(store)
+                let is_first = is_quorum && self.committed.is_empty() || is_target;
+                is_match && is_first && self.committed.insert(store)
             }
             _ => false,
         };
         if is_link {
-            self.links.push(Happening::Fact(Box::new(fact)));
+            self.links.push(TimelineItem::Fact(Box::new(fact)));
         }
     }
 
@@ -127,35 +129,35 @@ impl EntryHistory {
         match self.topic {
             WhyTopic::Entry(..) => self.entry == Some(at),
             WhyTopic::Operation(id) => {
-                let is_it = operation_of(request) == Some(id);
-                if is_it {
+                let is_match = operation_of(request) == Some(id);
+                if is_match {
                     // The client retries unanswered requests, so track the latest attempt.
                     self.entry = Some(at);
                     self.committed = SortedSet::new();
                 }
-                is_it
+                is_match
             }
             _ => false,
         }
     }
 
     /// Builds the causal chain as of `frame`, oldest first.
-    pub(super) fn answer(mut self, frame: &Frame) -> Vec<Happening> {
+    pub(super) fn into_chain(mut self, frame: &Frame) -> Vec<TimelineItem> {
         let mut links = Vec::new();
         if let WhyTopic::Operation(id) = self.topic {
-            let operation = frame.operations.iter().find(|one| one.id == id);
-            let is_it = |happening: &&Happening| match (happening, operation) {
-                (Happening::Act { at, .. }, Some(operation)) => *at == operation.submitted,
+            let operation = frame.operations.iter().find(|item| item.id == id);
+            let is_match = |happening: &&TimelineItem| match (happening, operation) {
+                (TimelineItem::Act { at, .. }, Some(operation)) => *at == operation.submitted,
                 _ => false,
             };
-            links.extend(self.submissions.iter().find(is_it).cloned());
+            links.extend(self.submissions.iter().find(is_match).cloned());
         }
         if !self.entry.is_some_and(|entry| is_committed(frame, entry)) {
             // The commit facts refer to a different entry at the same index.
             self.links.retain(|link| !is_commit(link));
         }
-        let room = LINKS_MAX - links.len();
-        let skipped = self.links.len().saturating_sub(room);
+        let capacity = MAX_CHAIN_LENGTH - links.len();
+        let skipped = self.links.len().saturating_sub(capacity);
         links.extend(self.links.drain(..).skip(skipped));
         links
     }
@@ -168,9 +170,9 @@ const fn position(entry: &EntryBrief) -> LogPosition {
     }
 }
 
-fn is_commit(link: &Happening) -> bool {
+fn is_commit(link: &TimelineItem) -> bool {
     match link {
-        Happening::Fact(fact) => {
+        TimelineItem::Fact(fact) => {
             matches!(fact.fact.body, FactBody::Raft(RaftFact::Committed { .. }))
         }
         _ => false,
@@ -180,7 +182,7 @@ fn is_commit(link: &Happening) -> bool {
 /// Whether any store has committed this entry.
 fn is_committed(frame: &Frame, entry: LogPosition) -> bool {
     frame.stores.iter().any(|store| {
-        let has = store.entries.iter().any(|one| position(one) == entry);
-        store.commit >= entry.index && (has || store.truncated.index >= entry.index)
+        let has_entry = store.entries.iter().any(|item| position(item) == entry);
+        store.commit >= entry.index && (has_entry || store.truncated.index >= entry.index)
     })
 }

@@ -40,7 +40,7 @@ impl EventLog {
     }
 
     /// Adds the events of a write that became durable.
-    pub(super) fn written(&mut self, moment: Moment, store: StoreId, write: &DiskWrite) {
+    pub(super) fn on_write(&mut self, moment: Moment, store: StoreId, write: &DiskWrite) {
         if self.0.is_some() {
             for change in changes(write) {
                 self.push(moment, store, || HostEvent::Written(change));

@@ -7,7 +7,7 @@ use raftstore::{image::MemoryDisk, rows};
 use serde::Serialize;
 use types::{
     action::Action,
-    frame::Owed,
+    frame::PendingIo,
     id::{Cycle, StoreId},
     io::{Input, Output},
     raft::{RaftFact, Role},
@@ -18,7 +18,7 @@ use types::{
 
 use crate::{
     conductor::{Conductor, has_voted},
-    fault_counts::{holds_raft_state, installs, writes_entries},
+    fault_counts::{holds_raft_state, installs_snapshot, writes_entries},
     host_event::HostEvent,
     node::{Machine, Node},
     rng::Rng,
@@ -31,7 +31,7 @@ use crate::{
 pub struct HostConfig {
     pub seed: u64,
     /// The probability that a store's output is late, in thousandths.
-    pub late_answers_permille: u64,
+    pub late_outputs_permille: u64,
     /// The probability that a write that the clock waits for is late, in thousandths.
     pub late_disks_permille: u64,
     /// The probability that a disk load is late, in thousandths.
@@ -51,7 +51,7 @@ impl HostConfig {
     pub const fn new(seed: u64) -> Self {
         Self {
             seed,
-            late_answers_permille: 0,
+            late_outputs_permille: 0,
             late_disks_permille: 0,
             late_loads_permille: 0,
             crashes_permille: 0,
@@ -64,7 +64,7 @@ impl HostConfig {
     #[must_use]
     pub const fn unreliable(seed: u64) -> Self {
         Self {
-            late_answers_permille: 15,
+            late_outputs_permille: 15,
             late_disks_permille: 30,
             late_loads_permille: 300,
             crashes_permille: 2,
@@ -80,7 +80,7 @@ pub struct HostCounts {
     pub open_writes_kept: u64,
     /// Crashes that lost an in-flight write.
     pub open_writes_lost: u64,
-    pub late_answers: u64,
+    pub late_outputs: u64,
     /// Late writes of entries, a vote or a snapshot.
     pub late_disks: u64,
     pub late_loads: u64,
@@ -127,7 +127,7 @@ struct LateEvent {
 
 #[derive(Debug, Clone, Serialize)]
 enum LateKind {
-    Answer(Box<Output>),
+    Output(Box<Output>),
     Disk(Cycle),
     Load,
     /// The restart of a store that crashed at random or at a [`CrashPoint`].
@@ -135,7 +135,7 @@ enum LateKind {
 }
 
 /// The maximum delay of a late event, in host steps.
-const LATE_STEPS_MAX: u64 = 40;
+const MAX_LATE_STEPS: u64 = 40;
 
 /// Whether the round notifies the store that a write is durable.
 fn reports_durable_write(round: &Round, store: StoreId) -> bool {
@@ -153,7 +153,7 @@ fn reports_durable_write(round: &Round, store: StoreId) -> bool {
 }
 
 /// Whether the store is a leader after these facts, or `None` if they contain no role change.
-fn leads_after(facts: &[Fact]) -> Option<bool> {
+fn is_leader_after(facts: &[Fact]) -> Option<bool> {
     let role = |fact: &Fact| match &fact.body {
         FactBody::Raft(RaftFact::RoleChanged { role, .. }) => Some(*role == Role::Leader),
         _ => None,
@@ -271,8 +271,8 @@ impl<N: Node> SimulatedHost<N> {
     pub(super) fn advance(&mut self, conductor: &mut Conductor, until: VirtualTime) -> bool {
         self.deliver_late(conductor, false);
         match conductor.next(until) {
-            Next::Round(round) => self.round(conductor, round),
-            Next::Held(owed) => self.resolve_pending(conductor, &owed),
+            Next::Round(round) => self.run_round(conductor, round),
+            Next::Held(pending) => self.resolve_pending(conductor, &pending),
             // Late events are scheduled in steps rather than time. An idle cluster takes no steps,
             // so deliver them now.
             Next::Idle { .. } if !self.deliver_late(conductor, true) => return false,
@@ -287,11 +287,11 @@ impl<N: Node> SimulatedHost<N> {
         loop {
             match conductor.step_one() {
                 Next::Round(round) => {
-                    self.round(conductor, round);
+                    self.run_round(conductor, round);
                     self.execute_effects(conductor);
                     return;
                 }
-                Next::Held(owed) => self.resolve_pending(conductor, &owed),
+                Next::Held(pending) => self.resolve_pending(conductor, &pending),
                 Next::Idle { .. } => return,
             }
             self.execute_effects(conductor);
@@ -307,7 +307,7 @@ impl<N: Node> SimulatedHost<N> {
                     self.machines.entry(store).or_insert_with(Machine::new);
                     self.loading.insert(store, image);
                 }
-                HostEffect::Fill { store, full } => self.fill(store, full),
+                HostEffect::Fill { store, full } => self.set_disk_full(store, full),
                 HostEffect::Corrupt { store, nth } => self.corrupt(store, nth),
                 HostEffect::Wipe { store, replacement } => self.wipe(store, replacement),
             }
@@ -319,7 +319,7 @@ impl<N: Node> SimulatedHost<N> {
         self.crash_points.insert(store, point);
     }
 
-    fn fill(&mut self, store: StoreId, full: bool) {
+    fn set_disk_full(&mut self, store: StoreId, full: bool) {
         if full {
             self.full.insert(store);
         } else {
@@ -374,15 +374,15 @@ impl<N: Node> SimulatedHost<N> {
         let Some(machine) = self.machines.get_mut(&store) else {
             return;
         };
-        let was_there = machine.node().is_some();
-        let writing = machine.writing();
-        let bound = u64::try_from(writing).expect("few writes") + 1;
-        let mut durable = usize::try_from(self.rng.below(bound)).expect("few writes");
+        let was_running = machine.node().is_some();
+        let writing = machine.pending_writes();
+        let bound = u64::try_from(writing).expect("count fits") + 1;
+        let mut durable = usize::try_from(self.rng.below(bound)).expect("count fits");
         if self.unwritable.remove(&store) {
             durable = 0;
         }
-        let lost = machine.crash(durable, |write| log.written(moment, store, write));
-        if was_there {
+        let lost = machine.crash(durable, |write| log.on_write(moment, store, write));
+        if was_running {
             log.push(moment, store, || HostEvent::Down);
         }
         if durable > 0 {
@@ -394,8 +394,8 @@ impl<N: Node> SimulatedHost<N> {
         if lost.iter().any(|write| writes_entries(write)) {
             self.counts.entries_lost += 1;
         }
-        let led = self.leading.remove(&store);
-        if led || lost.iter().any(|write| holds_raft_state(write)) {
+        let was_leader = self.leading.remove(&store);
+        if was_leader || lost.iter().any(|write| holds_raft_state(write)) {
             match self.crash_cause {
                 CrashCause::Conductor => self.counts.effective_crashes += 1,
                 CrashCause::Random => self.counts.effective_crashes_in_round += 1,
@@ -404,7 +404,7 @@ impl<N: Node> SimulatedHost<N> {
         }
     }
 
-    fn round(&mut self, conductor: &mut Conductor, round: Round) {
+    fn run_round(&mut self, conductor: &mut Conductor, round: Round) {
         let mut late = Vec::new();
         // An event in this round may have stopped a store.
         self.execute_effects(conductor);
@@ -412,7 +412,7 @@ impl<N: Node> SimulatedHost<N> {
         for delivery in &round.deliveries {
             let store = delivery.store;
             let output = self.call(conductor, delivery);
-            let late_by_chance = self.rng.chance(self.config.late_answers_permille);
+            let late_by_chance = self.rng.chance(self.config.late_outputs_permille);
             if late_by_chance || self.stuck.contains(&store) {
                 late.push((store, output));
                 continue;
@@ -422,7 +422,7 @@ impl<N: Node> SimulatedHost<N> {
                 continue;
             }
             let crashes = self.reaches_crash_point(&round, store, &output);
-            conductor.answer(store, output);
+            conductor.submit_output(store, output);
             if crashes {
                 self.crash_store(conductor, store, CrashCause::CrashPoint);
             } else if random_crash == Some((store, true)) && conductor.is_round_open() {
@@ -434,20 +434,20 @@ impl<N: Node> SimulatedHost<N> {
             // to boot, even though that store has no node.
             if conductor
                 .pending_outputs()
-                .contains(&Owed::Answer { store })
+                .contains(&PendingIo::Output { store })
             {
                 conductor.store_late(store);
-                self.counts.late_answers += 1;
-                self.delay(store, LateKind::Answer(output));
+                self.counts.late_outputs += 1;
+                self.delay(store, LateKind::Output(output));
             }
         }
-        conductor.reuse(round);
+        conductor.recycle_round(round);
     }
 
     /// Whether this output triggers the store's crash point.
     fn reaches_crash_point(&mut self, round: &Round, store: StoreId, output: &Output) -> bool {
         let write = output.write.as_deref();
-        let is_there = match self.crash_points.get(&store) {
+        let is_reached = match self.crash_points.get(&store) {
             Some(CrashPoint::BeforeWrite) => write.is_some_and(holds_raft_state),
             Some(CrashPoint::AfterMessages) => {
                 !output.messages.is_empty()
@@ -457,7 +457,7 @@ impl<N: Node> SimulatedHost<N> {
             Some(CrashPoint::BetweenSplitSteps) => has_split(&output.facts),
             Some(CrashPoint::AfterWrite | CrashPoint::InSnapshotInstall) | None => false,
         };
-        if is_there {
+        if is_reached {
             let counts = &mut self.counts;
             match self.crash_points.remove(&store) {
                 Some(CrashPoint::BeforeWrite) => {
@@ -468,7 +468,7 @@ impl<N: Node> SimulatedHost<N> {
                 _ => counts.crashes_after_messages += 1,
             }
         }
-        is_there
+        is_reached
     }
 
     /// Whether completing the in-flight write triggers the store's crash point.
@@ -479,7 +479,7 @@ impl<N: Node> SimulatedHost<N> {
             (Some(CrashPoint::AfterWrite), Some(write)) if holds_raft_state(write) => {
                 &mut counts.crashes_after_write
             }
-            (Some(CrashPoint::InSnapshotInstall), Some(write)) if installs(write) => {
+            (Some(CrashPoint::InSnapshotInstall), Some(write)) if installs_snapshot(write) => {
                 &mut counts.crashes_in_snapshot_install
             }
             _ => return false,
@@ -503,8 +503,8 @@ impl<N: Node> SimulatedHost<N> {
     }
 
     fn crash_store(&mut self, conductor: &mut Conductor, store: StoreId, cause: CrashCause) {
-        let owed = Owed::Answer { store };
-        let unanswered = conductor.pending_outputs().contains(&owed);
+        let pending = PendingIo::Output { store };
+        let unanswered = conductor.pending_outputs().contains(&pending);
         if conductor.act(Action::Crash { store }).is_ok() {
             if unanswered {
                 self.counts.crashes_unanswered += 1;
@@ -520,26 +520,23 @@ impl<N: Node> SimulatedHost<N> {
 
     fn call(&mut self, conductor: &mut Conductor, delivery: &Delivery) -> Box<Output> {
         let store = delivery.store;
-        let (spare, crashes_at_vote) = (conductor.take_buffer(), conductor.crashes_at_vote(store));
+        let (buffer, crashes_at_vote) = (conductor.take_buffer(), conductor.crashes_at_vote(store));
         let (log, moment) = (&mut self.event_log, conductor.moment());
         if let StoreRequest::Handle(envelope) = &delivery.request {
             let inputs = envelope.inputs.iter().map(|delivered| &delivered.input);
             for input in inputs.clone() {
                 if let Input::Request(request) = input {
-                    log.push(moment, store, || HostEvent::Asked(request.clone()));
+                    log.push(moment, store, || HostEvent::Request(request.clone()));
                 }
             }
             let messages = inputs.filter(|input| matches!(input, Input::Message(_)));
-            self.counts.messages += u64::try_from(messages.count()).expect("few messages");
+            self.counts.messages += u64::try_from(messages.count()).expect("count fits");
         }
-        let machine = self
-            .machines
-            .get_mut(&store)
-            .expect("a store that gets something");
+        let machine = self.machines.get_mut(&store).expect("unknown store");
         let output = if self.config.catch_panics {
-            machine.call_guarded(&delivery.request, &self.setup, spare)
+            machine.call_guarded(&delivery.request, &self.setup, buffer)
         } else {
-            machine.call(&delivery.request, &self.setup, spare)
+            machine.call(&delivery.request, &self.setup, buffer)
         };
         if let Some(write) = &output.write
             && self.full.contains(&store)
@@ -550,7 +547,7 @@ impl<N: Node> SimulatedHost<N> {
         if crashes_at_vote && has_voted(&output) {
             self.unwritable.insert(store);
         }
-        if let Some(leads) = leads_after(&output.facts) {
+        if let Some(leads) = is_leader_after(&output.facts) {
             if leads {
                 self.leading.insert(store);
             } else {
@@ -558,7 +555,7 @@ impl<N: Node> SimulatedHost<N> {
             }
         }
         let done = output.replies.iter().filter(|reply| reply.result.is_ok());
-        self.counts.requests_done += u64::try_from(done.count()).expect("few replies");
+        self.counts.requests_done += u64::try_from(done.count()).expect("count fits");
         for fact in &output.facts {
             log.push(moment, store, || HostEvent::Fact(fact.clone()));
         }
@@ -566,10 +563,10 @@ impl<N: Node> SimulatedHost<N> {
             log.push(moment, store, || HostEvent::Sent(message.clone()));
         }
         for reply in &output.replies {
-            log.push(moment, store, || HostEvent::Answered(reply.clone()));
+            log.push(moment, store, || HostEvent::Reply(reply.clone()));
         }
         for reply in &output.routes {
-            log.push(moment, store, || HostEvent::Routed(reply.clone()));
+            log.push(moment, store, || HostEvent::RouteReply(reply.clone()));
         }
         if let Some(stop) = &output.stop {
             log.push(moment, store, || HostEvent::Stopped(stop.clone()));
@@ -578,20 +575,20 @@ impl<N: Node> SimulatedHost<N> {
     }
 
     /// Completes or delays each write, load and output that the clock is waiting for.
-    fn resolve_pending(&mut self, conductor: &mut Conductor, owed: &[Owed]) {
-        for owed in owed {
-            match *owed {
-                Owed::Disk { store, cycle } => {
+    fn resolve_pending(&mut self, conductor: &mut Conductor, pending: &[PendingIo]) {
+        for pending in pending {
+            match *pending {
+                PendingIo::Disk { store, cycle } => {
                     if self.rng.chance(self.config.late_disks_permille) {
                         conductor.disk_late(store, cycle);
                         let open = self.machines.get(&store).and_then(Machine::next_write);
                         self.counts.late_disks += u64::from(open.is_some_and(holds_raft_state));
                         self.delay(store, LateKind::Disk(cycle));
                     } else {
-                        self.durable(conductor, store, cycle);
+                        self.complete_write(conductor, store, cycle);
                     }
                 }
-                Owed::Load { store } => {
+                PendingIo::Load { store } => {
                     if self.rng.chance(self.config.late_loads_permille) {
                         conductor.load_late(store);
                         self.counts.late_loads += 1;
@@ -600,10 +597,10 @@ impl<N: Node> SimulatedHost<N> {
                         self.load(conductor, store);
                     }
                 }
-                Owed::Answer { .. } => {
+                PendingIo::Output { .. } => {
                     assert!(
                         !self.late.is_empty(),
-                        "a round waits for an answer that it already has"
+                        "round is waiting, but no output is delayed"
                     );
                     self.deliver_late(conductor, true);
                 }
@@ -611,19 +608,19 @@ impl<N: Node> SimulatedHost<N> {
         }
     }
 
-    fn durable(&mut self, conductor: &mut Conductor, store: StoreId, cycle: Cycle) {
-        let dies = self.write_reaches_crash_point(store);
+    fn complete_write(&mut self, conductor: &mut Conductor, store: StoreId, cycle: Cycle) {
+        let crashes = self.write_reaches_crash_point(store);
         let (log, moment) = (&mut self.event_log, conductor.moment());
-        let machine = self.machines.get_mut(&store).expect("a store that writes");
+        let machine = self.machines.get_mut(&store).expect("unknown store");
         if machine.next_write().is_some_and(holds_raft_state) {
             self.wrote_raft_state.insert(store);
         } else {
             self.wrote_raft_state.remove(&store);
         }
-        if let Err(missing) = machine.flush(cycle, |write| log.written(moment, store, write)) {
+        if let Err(missing) = machine.flush(cycle, |write| log.on_write(moment, store, write)) {
             panic!("{store} never wrote cycle {cycle}: {missing:?}");
         }
-        if dies {
+        if crashes {
             self.crash_store(conductor, store, CrashCause::CrashPoint);
         } else {
             conductor.disk_done(store, cycle);
@@ -641,7 +638,7 @@ impl<N: Node> SimulatedHost<N> {
     }
 
     fn delay(&mut self, store: StoreId, kind: LateKind) {
-        let due_step = self.steps + self.rng.between(1, LATE_STEPS_MAX);
+        let due_step = self.steps + self.rng.between(1, MAX_LATE_STEPS);
         self.late.push(LateEvent {
             due_step,
             store,
@@ -656,8 +653,8 @@ impl<N: Node> SimulatedHost<N> {
         let step = self.steps;
         let stuck = &self.stuck;
         let due = |late: &LateEvent| {
-            let answer = matches!(late.kind, LateKind::Answer(_));
-            (all || late.due_step <= step) && !(answer && stuck.contains(&late.store))
+            let is_output = matches!(late.kind, LateKind::Output(_));
+            (all || late.due_step <= step) && !(is_output && stuck.contains(&late.store))
         };
         if self.late.is_empty() {
             return false;
@@ -669,10 +666,10 @@ impl<N: Node> SimulatedHost<N> {
         for late in now {
             let store = late.store;
             match late.kind {
-                LateKind::Answer(output) => {
+                LateKind::Output(output) => {
                     conductor.late_output(store, output);
                 }
-                LateKind::Disk(cycle) => self.durable(conductor, store, cycle),
+                LateKind::Disk(cycle) => self.complete_write(conductor, store, cycle),
                 LateKind::Load => self.load(conductor, store),
                 // The script may have started the store already.
                 LateKind::Start => drop(conductor.act(Action::Start { store })),

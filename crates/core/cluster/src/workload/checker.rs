@@ -9,10 +9,10 @@ use linearizability::{LiveHistory, LiveVerdict, Unexplained};
 use serde::{Deserialize, Serialize};
 use types::{
     action::OperationId,
-    frame::{OPERATIONS_SHOWN, OperationState},
+    frame::{MAX_FRAME_OPERATIONS, OperationState},
     id::ClientId,
     store::{Command, CommandResult},
-    verdict::{HistoryCheck, HistoryVerdict, Placed, Unplaced},
+    verdict::{HistoryCheck, HistoryOp, HistoryVerdict, NonLinearizable},
 };
 
 use super::{HistoryEvent, convert};
@@ -23,13 +23,13 @@ const COMPLETED_RETAINED: usize = 1_024;
 /// An incremental linearizability checker. Scans are ignored, because the checker handles each key
 /// separately.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub struct HistoryJudge {
+pub struct HistoryChecker {
     live: LiveHistory,
     /// Operations that may still be answered.
     open: BTreeMap<(ClientId, OperationId), OpenOperation>,
     /// The most recently completed operations, in completion order, each with its
     /// [`OpenOperation::numbers`].
-    answered: VecDeque<(Range<u64>, Placed)>,
+    completed: VecDeque<(Range<u64>, HistoryOp)>,
     /// The next unused operation number in the checker.
     next: u64,
 }
@@ -38,11 +38,11 @@ pub struct HistoryJudge {
 struct OpenOperation {
     /// The operation's numbers in the checker, one per key.
     numbers: Range<u64>,
-    placed: Placed,
-    is_given_up: bool,
+    placed: HistoryOp,
+    is_abandoned: bool,
 }
 
-impl HistoryJudge {
+impl HistoryChecker {
     /// Creates a checker. If `is_fresh` is set, no keys exist initially; otherwise, their initial
     /// values are unknown.
     #[must_use]
@@ -50,30 +50,30 @@ impl HistoryJudge {
         Self {
             live: LiveHistory::new(is_fresh),
             open: BTreeMap::new(),
-            answered: VecDeque::new(),
+            completed: VecDeque::new(),
             next: 0,
         }
     }
 
     /// Processes the next history event.
-    pub fn take(&mut self, event: &HistoryEvent) {
+    pub fn observe(&mut self, event: &HistoryEvent) {
         match event {
             HistoryEvent::Invoked {
                 client,
                 operation,
                 command,
                 ..
-            } => self.invoked(*client, *operation, command),
+            } => self.on_invoke(*client, *operation, command),
             HistoryEvent::Returned {
                 client,
                 operation,
                 state,
                 ..
-            } => self.returned((*client, *operation), state),
+            } => self.on_return((*client, *operation), state),
         }
     }
 
-    fn invoked(&mut self, client: ClientId, operation: OperationId, command: &Command) {
+    fn on_invoke(&mut self, client: ClientId, operation: OperationId, command: &Command) {
         let actions = convert::key_actions(command, None).unwrap_or_default();
         let first = self.next;
         for (register, action) in actions {
@@ -84,7 +84,7 @@ impl HistoryJudge {
             return;
         }
         self.evict_old(client, operation);
-        let placed = Placed {
+        let placed = HistoryOp {
             client,
             operation,
             command: command.clone(),
@@ -93,7 +93,7 @@ impl HistoryJudge {
         let open = OpenOperation {
             numbers: first..self.next,
             placed,
-            is_given_up: false,
+            is_abandoned: false,
         };
         self.open.insert((client, operation), open);
     }
@@ -101,21 +101,21 @@ impl HistoryJudge {
     /// Drops timed-out operations that are so much older than `newest` that the client no longer
     /// tracks them and ignores their replies. They stay open in the checker.
     fn evict_old(&mut self, client: ClientId, newest: OperationId) {
-        let shown = OPERATIONS_SHOWN as u64;
+        let shown = MAX_FRAME_OPERATIONS as u64;
         let oldest = OperationId::new(newest.get().saturating_sub(shown));
         let old = (client, OperationId::ZERO)..=(client, oldest);
-        let forgotten = self.open.extract_if(old, |_, open| open.is_given_up);
-        forgotten.for_each(drop);
+        let evicted = self.open.extract_if(old, |_, open| open.is_abandoned);
+        evicted.for_each(drop);
     }
 
-    fn returned(&mut self, id: (ClientId, OperationId), state: &OperationState) {
+    fn on_return(&mut self, id: (ClientId, OperationId), state: &OperationState) {
         let result = match state {
             OperationState::Open => return,
             OperationState::Unknown { .. } => {
                 if let Some(open) = self.open.get_mut(&id) {
-                    open.is_given_up = true;
+                    open.is_abandoned = true;
                     let numbers = open.numbers.clone();
-                    numbers.for_each(|number| self.live.give_up(number));
+                    numbers.for_each(|number| self.live.abandon(number));
                 }
                 return;
             }
@@ -126,21 +126,21 @@ impl HistoryJudge {
             return;
         };
         match result {
-            Some(result) => self.answered(open, result),
+            Some(result) => self.on_complete(open, result),
             None => open.numbers.for_each(|number| self.live.cancel(number)),
         }
     }
 
-    fn answered(&mut self, open: OpenOperation, result: &CommandResult) {
+    fn on_complete(&mut self, open: OpenOperation, result: &CommandResult) {
         let (numbers, mut placed) = (open.numbers, open.placed);
         let actions = convert::key_actions(&placed.command, Some(result)).unwrap_or_default();
-        for (number, (_, answered)) in numbers.clone().zip(actions) {
-            self.live.answer(number, &answered);
+        for (number, (_, completed)) in numbers.clone().zip(actions) {
+            self.live.complete(number, &completed);
         }
         placed.result = Some(result.clone());
-        self.answered.push_back((numbers, placed));
-        if self.answered.len() > COMPLETED_RETAINED {
-            self.answered.pop_front();
+        self.completed.push_back((numbers, placed));
+        if self.completed.len() > COMPLETED_RETAINED {
+            self.completed.pop_front();
         }
     }
 
@@ -150,40 +150,44 @@ impl HistoryJudge {
         let verdict = match self.live.verdict() {
             LiveVerdict::Linearizable => HistoryVerdict::Linearizable,
             LiveVerdict::Undecided { key } => {
-                let (cf, key) = convert::key_of(key);
+                let (cf, key) = convert::decode_key(key);
                 HistoryVerdict::Undecided { cf, key }
             }
-            LiveVerdict::Broken(unexplained) => self.broken(unexplained),
+            LiveVerdict::Broken(unexplained) => self.violation_verdict(unexplained),
         };
         HistoryCheck {
-            judged: self.live.judged(),
+            checked: self.live.checked_count(),
             behind: 0,
             verdict,
         }
     }
 
-    fn broken(&self, unexplained: &Unexplained) -> HistoryVerdict {
-        let known = |number: &u64| {
+    fn violation_verdict(&self, unexplained: &Unexplained) -> HistoryVerdict {
+        let find_operation = |number: &u64| {
             let open = self.open.values();
             let open = open.map(|open| (&open.numbers, &open.placed));
-            let answered = self.answered.iter();
-            let answered = answered.map(|(numbers, placed)| (numbers, placed));
-            let mut all = open.chain(answered);
+            let completed = self.completed.iter();
+            let completed = completed.map(|(numbers, placed)| (numbers, placed));
+            let mut all = open.chain(completed);
             let found = all.find(|(numbers, _)| numbers.contains(number));
             found.map(|(_, placed)| placed.clone())
         };
-        let prefix: Vec<Placed> = unexplained.order.iter().filter_map(known).collect();
-        let forgotten = unexplained.order.len() - prefix.len();
-        let (cf, key) = convert::key_of(&unexplained.key);
-        match known(&unexplained.operation) {
-            Some(operation) => HistoryVerdict::Broken(Box::new(Unplaced {
+        let prefix: Vec<HistoryOp> = unexplained
+            .order
+            .iter()
+            .filter_map(find_operation)
+            .collect();
+        let evicted = unexplained.order.len() - prefix.len();
+        let (cf, key) = convert::decode_key(&unexplained.key);
+        match find_operation(&unexplained.operation) {
+            Some(operation) => HistoryVerdict::Broken(Box::new(NonLinearizable {
                 cf,
                 key,
                 operation,
                 prefix,
-                earlier: unexplained.earlier + forgotten as u64,
+                earlier: unexplained.earlier + evicted as u64,
             })),
-            None => HistoryVerdict::Unwatched,
+            None => HistoryVerdict::Unchecked,
         }
     }
 }

@@ -35,13 +35,13 @@ pub enum InvalidHistory {
     Incomplete { events: u64 },
     /// An operation was invoked twice.
     #[error("{operation} of {client} was invoked twice")]
-    Twice {
+    InvokedTwice {
         client: ClientId,
         operation: OperationId,
     },
     /// An operation returned, but was never invoked.
     #[error("{operation} of {client} returned but was never invoked")]
-    Stray {
+    NeverInvoked {
         client: ClientId,
         operation: OperationId,
     },
@@ -91,8 +91,8 @@ impl History {
                 Some(OperationState::Done { at, result }) => Some((*at, result)),
                 Some(OperationState::Open | OperationState::Unknown { .. }) | None => None,
             };
-            let answer = done.map(|(_, result)| result);
-            let actions = known.actions(answer)?;
+            let response = done.map(|(_, result)| result);
+            let actions = known.actions(response)?;
             if actions.is_empty() {
                 converted.scans += 1;
                 continue;
@@ -101,7 +101,7 @@ impl History {
             let returned = done.map(|(at, _)| at.get());
             for (register, action) in actions {
                 converted.operations.push(Operation {
-                    client: clients.take(known.client, known.invoked.get(), returned),
+                    client: clients.assign(known.client, known.invoked.get(), returned),
                     key: register,
                     action,
                     invoked: known.invoked.get(),
@@ -126,7 +126,7 @@ impl History {
                 } => {
                     let (client, operation) = (*client, *operation);
                     if positions.insert((client, operation), all.len()).is_some() {
-                        return Err(InvalidHistory::Twice { client, operation });
+                        return Err(InvalidHistory::InvokedTwice { client, operation });
                     }
                     all.push(KnownOperation {
                         client,
@@ -143,7 +143,7 @@ impl History {
                     ..
                 } => {
                     let (client, operation) = (*client, *operation);
-                    let stray = InvalidHistory::Stray { client, operation };
+                    let stray = InvalidHistory::NeverInvoked { client, operation };
                     let position = positions.get(&(client, operation)).ok_or(stray)?;
                     all[*position].state = Some(state);
                 }
@@ -154,8 +154,8 @@ impl History {
 }
 
 impl KnownOperation<'_> {
-    fn actions(&self, answer: Option<&CommandResult>) -> Result<Vec<KeyAction>, InvalidHistory> {
-        key_actions(self.command, answer).map_err(|Mismatch| InvalidHistory::Mismatch {
+    fn actions(&self, response: Option<&CommandResult>) -> Result<Vec<KeyAction>, InvalidHistory> {
+        key_actions(self.command, response).map_err(|Mismatch| InvalidHistory::Mismatch {
             client: self.client,
             operation: self.operation,
         })
@@ -163,18 +163,18 @@ impl KnownOperation<'_> {
 }
 
 /// Encodes a key for the checker, prefixed with one byte for its column family.
-fn register(cf: ColumnFamily, key: &[u8]) -> Vec<u8> {
+fn encode_key(cf: ColumnFamily, key: &[u8]) -> Vec<u8> {
     [&[cf as u8], key].concat()
 }
 
-/// Decodes a checker key into its column family and key. The inverse of `register`.
-pub fn key_of(register: &[u8]) -> (ColumnFamily, Bytes) {
-    let (cf, key) = register.split_first().expect("a register names its family");
+/// Decodes a checker key into its column family and key. The inverse of `encode_key`.
+pub fn decode_key(register: &[u8]) -> (ColumnFamily, Bytes) {
+    let (cf, key) = register.split_first().expect("key has a cf prefix");
     let cf = ColumnFamily::ALL[usize::from(*cf)];
     (cf, Bytes::copy_from_slice(key))
 }
 
-/// A [`register`] and the checker's action on it.
+/// A [`encode_key`] and the checker's action on it.
 pub(super) type KeyAction = (Vec<u8>, Action);
 
 /// The result type does not match the command.
@@ -185,35 +185,38 @@ pub(super) struct Mismatch;
 /// only on the command, so the keys are the same with or without a result.
 pub(super) fn key_actions(
     command: &Command,
-    answer: Option<&CommandResult>,
+    response: Option<&CommandResult>,
 ) -> Result<Vec<KeyAction>, Mismatch> {
-    match (command, answer) {
+    match (command, response) {
         (Command::Scan { .. }, None | Some(CommandResult::Scan { .. })) => Ok(Vec::new()),
         (Command::Batch { changes }, None | Some(CommandResult::Batch)) => {
             // If a batch changes a key more than once, the last change wins.
-            let actions: BTreeMap<Vec<u8>, Action> = changes.iter().map(of_change).collect();
+            let actions: BTreeMap<Vec<u8>, Action> = changes.iter().map(change_action).collect();
             Ok(actions.into_iter().collect())
         }
         _ => {
-            let action = action(command, answer)?;
-            let keys = command.keys().map(|(cf, key)| register(cf, key));
+            let action = single_key_action(command, response)?;
+            let keys = command.keys().map(|(cf, key)| encode_key(cf, key));
             Ok(keys.map(|key| (key, action.clone())).collect())
         }
     }
 }
 
-fn of_change(change: &Change) -> KeyAction {
+fn change_action(change: &Change) -> KeyAction {
     let action = change.value.as_ref().map_or(Action::Delete, |value| {
         let value = value.to_vec();
         Action::Put { value }
     });
-    (register(change.cf, &change.key), action)
+    (encode_key(change.cf, &change.key), action)
 }
 
 /// Converts a single-key command.
-fn action(command: &Command, answer: Option<&CommandResult>) -> Result<Action, Mismatch> {
+fn single_key_action(
+    command: &Command,
+    response: Option<&CommandResult>,
+) -> Result<Action, Mismatch> {
     let bytes = |value: &Option<Bytes>| value.as_ref().map(|value| value.to_vec());
-    Ok(match (command, answer) {
+    Ok(match (command, response) {
         (Command::Put { value, .. }, None | Some(CommandResult::Put)) => Action::Put {
             value: value.to_vec(),
         },
@@ -257,15 +260,15 @@ fn action(command: &Command, answer: Option<&CommandResult>) -> Result<Action, M
 #[derive(Default)]
 struct CheckerClients {
     /// For each cluster client, its checker clients and the time at which each becomes free.
-    of: BTreeMap<ClientId, Vec<(u64, u64)>>,
+    by_client: BTreeMap<ClientId, Vec<(u64, u64)>>,
     count: u64,
 }
 
 impl CheckerClients {
     /// Returns a client that was free before `invoked`. If it became free at exactly this time, the
     /// order of the two events is unknown, so it counts as busy.
-    fn take(&mut self, client: ClientId, invoked: u64, returned: Option<u64>) -> u64 {
-        let clients = self.of.entry(client).or_default();
+    fn assign(&mut self, client: ClientId, invoked: u64, returned: Option<u64>) -> u64 {
+        let clients = self.by_client.entry(client).or_default();
         // An operation with an unknown result is open until the end.
         let until = returned.unwrap_or(u64::MAX);
         match clients.iter_mut().find(|(_, free)| *free < invoked) {

@@ -17,15 +17,15 @@ use crate::rng::Rng;
 
 /// The maximum number of open operations per client in the user's workload. Higher concurrency
 /// would keep the linearizability checker from reaching a verdict.
-const OPEN_MAX: u32 = 3;
+const MAX_OPEN_OPERATIONS: u32 = 3;
 /// The maximum scan limit, in pairs.
-const SCAN_PAIRS_MAX: u64 = 8;
+const MAX_SCAN_PAIRS: u64 = 8;
 /// The maximum number of changes in a batch.
-const BATCH_CHANGES: u64 = 4;
+const MAX_BATCH_CHANGES: u64 = 4;
 /// The maximum number of keys whose values a client caches.
-const SEEN_KEYS_MAX: usize = 64;
+const MAX_CACHED_KEYS: usize = 64;
 /// The maximum size of a cached value, in bytes.
-const SEEN_BYTES_MAX: usize = 1_024;
+const MAX_CACHED_VALUE_BYTES: usize = 1_024;
 /// The weight of the first key under Zipf's law. The n-th key has this weight divided by n.
 const ZIPF_WEIGHT: u64 = 1_000_000;
 
@@ -33,16 +33,16 @@ const ZIPF_WEIGHT: u64 = 1_000_000;
 #[derive(Debug, Clone)]
 pub(crate) enum KeyTable {
     /// A uniform distribution over this number of keys.
-    Even(u64),
+    Uniform(u64),
     /// The cumulative weight of each key.
     Weights(Arc<[u64]>),
 }
 
 impl KeyTable {
-    pub(crate) fn of(plan: &WorkloadPlan) -> Self {
+    pub(crate) fn new(plan: &WorkloadPlan) -> Self {
         let keys = u64::from(plan.keys);
         match plan.key_choice {
-            KeyChoice::Uniform => Self::Even(keys),
+            KeyChoice::Uniform => Self::Uniform(keys),
             KeyChoice::Zipf => {
                 let weights = (1..=keys).scan(0, |sum, nth| {
                     *sum += ZIPF_WEIGHT / nth;
@@ -55,9 +55,9 @@ impl KeyTable {
 
     fn draw(&self, rng: &mut Rng) -> u64 {
         match self {
-            Self::Even(keys) => rng.below(*keys),
+            Self::Uniform(keys) => rng.below(*keys),
             Self::Weights(sums) => {
-                let at = rng.below(*sums.last().expect("a workload has a key"));
+                let at = rng.below(*sums.last().expect("workload has no keys"));
                 sums.partition_point(|sum| *sum <= at) as u64
             }
         }
@@ -98,11 +98,18 @@ impl OperationGenerator {
     }
 
     /// Creates the generator for one client of the user's workload. `workload` must be valid.
-    pub(crate) fn of_workload(workload: Workload, seed: u64, segment: u32, id: ClientId) -> Self {
+    pub(crate) fn for_user_workload(
+        workload: Workload,
+        seed: u64,
+        segment: u32,
+        id: ClientId,
+    ) -> Self {
         let plan = WorkloadPlan {
             clients: workload.clients,
             keys: workload.keys,
-            client_loop: ClientLoop::Open { open_max: OPEN_MAX },
+            client_loop: ClientLoop::Open {
+                open_max: MAX_OPEN_OPERATIONS,
+            },
             // Pauses are uniform from 1 ms to this, so all clients together average `per_second`.
             think_ms_max: 2_000 * workload.clients / workload.per_second - 1,
             put_permille: 10 * workload.write_percent,
@@ -111,7 +118,7 @@ impl OperationGenerator {
         };
         Self {
             value_bytes: Some(workload.value_bytes),
-            ..Self::new(plan, KeyTable::of(&plan), seed, segment, id)
+            ..Self::new(plan, KeyTable::new(&plan), seed, segment, id)
         }
     }
 
@@ -124,7 +131,7 @@ impl OperationGenerator {
     }
 
     /// Draws the delay before the next operation, in milliseconds.
-    pub(crate) fn draw_pause(&mut self) -> u64 {
+    pub(crate) fn draw_think_time(&mut self) -> u64 {
         self.rng.between(1, u64::from(self.plan.think_ms_max))
     }
 
@@ -134,7 +141,7 @@ impl OperationGenerator {
     }
 
     /// The maximum number of open operations, or `None` for a closed-loop client.
-    pub(crate) const fn open_max(&self) -> Option<u32> {
+    pub(crate) const fn max_open(&self) -> Option<u32> {
         match self.plan.client_loop {
             ClientLoop::Closed => None,
             ClientLoop::Open { open_max } => Some(open_max),
@@ -146,39 +153,39 @@ impl OperationGenerator {
         let key = self.draw_key();
         let mut left = self.rng.below(1_000);
         // Pick a command type by subtracting each share from the drawn number in turn.
-        let mut is = |permille: u32| {
+        let mut picks = |permille: u32| {
             let share = u64::from(permille);
             let hit = left < share;
             left = left.saturating_sub(share);
             hit
         };
         let value = || Bytes::from(format!("{client}@{event}"));
-        if is(self.plan.put_permille) {
+        if picks(self.plan.put_permille) {
             let size = self.value_bytes.unwrap_or(0) as usize;
             let value = Bytes::from(format!("{:.<size$}", format!("{client}@{event}")));
             let cf = self.draw_family();
             Command::Put { cf, key, value }
-        } else if is(self.plan.delete_permille) {
+        } else if picks(self.plan.delete_permille) {
             let cf = self.draw_family();
             Command::Delete { cf, key }
-        } else if is(self.plan.append_permille) {
+        } else if picks(self.plan.append_permille) {
             let value = Bytes::from(format!("+{client}@{event}"));
             Command::Append { key, value }
-        } else if is(self.plan.scan_permille) {
-            let limit = self.rng.between(1, SCAN_PAIRS_MAX);
+        } else if picks(self.plan.scan_permille) {
+            let limit = self.rng.between(1, MAX_SCAN_PAIRS);
             Command::Scan {
                 cf: self.draw_family(),
                 start: key,
                 end: Bytes::new(),
-                limit: u32::try_from(limit).expect("a few pairs"),
+                limit: u32::try_from(limit).expect("limit fits"),
             }
-        } else if is(self.plan.compare_and_set_permille) {
+        } else if picks(self.plan.compare_and_set_permille) {
             Command::CompareAndSet {
                 expected: self.seen.get(&key).cloned().flatten(),
                 new: value(),
                 key,
             }
-        } else if is(self.plan.batch_permille) {
+        } else if picks(self.plan.batch_permille) {
             self.draw_batch(key, &format!("{client}@{event}"))
         } else {
             let cf = self.draw_family();
@@ -206,7 +213,7 @@ impl OperationGenerator {
     /// within one region and others do not.
     fn draw_batch(&mut self, mut key: Bytes, name: &str) -> Command {
         let mut changes = Vec::new();
-        for nth in 0..self.rng.between(1, BATCH_CHANGES) {
+        for nth in 0..self.rng.between(1, MAX_BATCH_CHANGES) {
             if nth > 0 && self.rng.chance(500) {
                 key = self.draw_key();
             }
@@ -221,12 +228,12 @@ impl OperationGenerator {
     }
 
     /// Caches the value of a key as revealed by a command's result.
-    pub(crate) fn learn(&mut self, command: &Command, result: &CommandResult) {
-        let is_known = command.keys().all(|(cf, _)| cf == ColumnFamily::Default);
-        if self.plan.compare_and_set_permille == 0 || !is_known {
+    pub(crate) fn cache_result(&mut self, command: &Command, result: &CommandResult) {
+        let is_default_cf = command.keys().all(|(cf, _)| cf == ColumnFamily::Default);
+        if self.plan.compare_and_set_permille == 0 || !is_default_cf {
             return;
         }
-        let held = match (command, result) {
+        let current = match (command, result) {
             (Command::Put { value, .. }, CommandResult::Put) => Some(value),
             (Command::Delete { .. }, CommandResult::Delete) => None,
             (Command::Get { .. }, CommandResult::Get { value }) => value.as_ref(),
@@ -242,11 +249,11 @@ impl OperationGenerator {
             }
             _ => return,
         };
-        if held.is_some_and(|value| value.len() > SEEN_BYTES_MAX) {
+        if current.is_some_and(|value| value.len() > MAX_CACHED_VALUE_BYTES) {
             return;
         }
-        self.seen.insert(command.key().clone(), held.cloned());
-        if self.seen.len() > SEEN_KEYS_MAX {
+        self.seen.insert(command.key().clone(), current.cloned());
+        if self.seen.len() > MAX_CACHED_KEYS {
             self.seen.pop_first();
         }
     }

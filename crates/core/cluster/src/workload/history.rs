@@ -6,7 +6,7 @@ use types::{
 };
 
 /// The maximum number of events in a history. Further events are dropped and counted.
-pub const HISTORY_LENGTH_MAX: usize = 1 << 18;
+pub const MAX_HISTORY_LENGTH: usize = 1 << 18;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum HistoryEvent {
@@ -39,7 +39,7 @@ pub struct History {
 
 impl History {
     pub(crate) fn push(&mut self, event: HistoryEvent) {
-        if self.events.len() < HISTORY_LENGTH_MAX {
+        if self.events.len() < MAX_HISTORY_LENGTH {
             self.events.push(event);
         } else {
             self.skipped += 1;

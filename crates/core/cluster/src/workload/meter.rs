@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use types::{
     time::VirtualTime,
-    workload::{LoadFrame, LoadSample, SAMPLE_US, SAMPLES_SHOWN, Workload},
+    workload::{LoadFrame, LoadSample, MAX_FRAME_SAMPLES, SAMPLE_US, Workload},
 };
 
 #[derive(Debug, Clone, Default)]
@@ -18,13 +18,13 @@ pub(crate) struct LoadMeter {
 
 impl LoadMeter {
     /// Records that a workload started or stopped.
-    pub(crate) fn switch(&mut self, now: VirtualTime, workload: Option<Workload>) {
+    pub(crate) fn set_workload(&mut self, now: VirtualTime, workload: Option<Workload>) {
         self.advance(now);
         self.running = workload;
     }
 
     /// Records an acknowledged operation.
-    pub(crate) fn count(&mut self, now: VirtualTime, latency_us: u64) {
+    pub(crate) fn record(&mut self, now: VirtualTime, latency_us: u64) {
         self.advance(now);
         self.done += 1;
         self.open.done += 1;
@@ -47,7 +47,7 @@ impl LoadMeter {
         while self.open.number < current && (self.running.is_some() || self.open.done > 0) {
             let sample = std::mem::take(&mut self.open);
             let latency_us = sample.latency_us / u64::from(sample.done.max(1));
-            if self.samples.len() == SAMPLES_SHOWN {
+            if self.samples.len() == MAX_FRAME_SAMPLES {
                 self.samples.pop_front();
             }
             self.samples.push_back(LoadSample {
@@ -68,11 +68,11 @@ mod tests {
     fn empty_samples_are_kept_only_while_running() {
         let at = |samples: u64| VirtualTime::new(samples * SAMPLE_US + 1);
         let mut meter = LoadMeter::default();
-        meter.switch(at(10), Some(Workload::default()));
-        meter.count(at(10), 4_000);
-        meter.count(at(10), 8_000);
-        meter.switch(at(12), None);
-        meter.count(at(20), 9_000);
+        meter.set_workload(at(10), Some(Workload::default()));
+        meter.record(at(10), 4_000);
+        meter.record(at(10), 8_000);
+        meter.set_workload(at(12), None);
+        meter.record(at(20), 9_000);
         let frame = meter.frame(at(99));
         let samples = frame.samples.iter();
         let samples = samples.map(|sample| (sample.number, sample.done, sample.latency_us));

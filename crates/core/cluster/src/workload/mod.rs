@@ -6,36 +6,36 @@ mod generator;
 mod history;
 mod meter;
 
-pub use checker::HistoryJudge;
-pub use convert::key_of;
+pub use checker::HistoryChecker;
+pub use convert::decode_key;
 pub use convert::{Converted, InvalidHistory};
 pub(crate) use generator::{KeyTable, OperationGenerator};
-pub use history::{HISTORY_LENGTH_MAX, History, HistoryEvent};
+pub use history::{History, HistoryEvent, MAX_HISTORY_LENGTH};
 pub(crate) use meter::LoadMeter;
 
 use serde::{Deserialize, Serialize};
 use types::time::VirtualTime;
 
 /// The maximum number of clients in a workload.
-pub const WORKLOAD_CLIENTS_MAX: u32 = 64;
+pub const MAX_WORKLOAD_CLIENTS: u32 = 64;
 /// The maximum number of keys in a workload.
-pub const WORKLOAD_KEYS_MAX: u32 = 100_000;
+pub const MAX_WORKLOAD_KEYS: u32 = 100_000;
 /// The maximum think time between a client's operations, in milliseconds.
-pub const WORKLOAD_THINK_MS_MAX: u32 = 60_000;
+pub const MAX_WORKLOAD_THINK_MS: u32 = 60_000;
 /// The maximum number of concurrent operations per open-loop client.
-pub const WORKLOAD_OPEN_MAX: u32 = 64;
+pub const MAX_WORKLOAD_OPEN: u32 = 64;
 
 /// The configuration of a simulated workload. Every written value is unique, so the checker can
 /// determine which write a read observed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WorkloadPlan {
-    /// The number of clients, from 1 to [`WORKLOAD_CLIENTS_MAX`].
+    /// The number of clients, from 1 to [`MAX_WORKLOAD_CLIENTS`].
     pub clients: u32,
-    /// The number of keys that all clients share, 1 to [`WORKLOAD_KEYS_MAX`].
+    /// The number of keys that all clients share, 1 to [`MAX_WORKLOAD_KEYS`].
     pub keys: u32,
     pub key_choice: KeyChoice,
     pub client_loop: ClientLoop,
-    /// The maximum think time in milliseconds, from 1 to [`WORKLOAD_THINK_MS_MAX`]. Each delay is
+    /// The maximum think time in milliseconds, from 1 to [`MAX_WORKLOAD_THINK_MS`]. Each delay is
     /// drawn uniformly from 1 ms to this value.
     pub think_ms_max: u32,
     /// Puts, in thousandths of all operations.
@@ -95,7 +95,7 @@ pub enum ClientLoop {
     Closed,
     /// After each think time, even if earlier operations are still open.
     Open {
-        /// The maximum number of open operations, from 1 to [`WORKLOAD_OPEN_MAX`]. Operations
+        /// The maximum number of open operations, from 1 to [`MAX_WORKLOAD_OPEN`]. Operations
         /// beyond this limit are skipped and counted in [`History::shed`].
         open_max: u32,
     },
@@ -120,11 +120,11 @@ impl WorkloadPlan {
         let shares = self.shares().map(u64::from);
         let open_is_in_range = match self.client_loop {
             ClientLoop::Closed => true,
-            ClientLoop::Open { open_max } => (1..=WORKLOAD_OPEN_MAX).contains(&open_max),
+            ClientLoop::Open { open_max } => (1..=MAX_WORKLOAD_OPEN).contains(&open_max),
         };
-        (1..=WORKLOAD_CLIENTS_MAX).contains(&self.clients)
-            && (1..=WORKLOAD_KEYS_MAX).contains(&self.keys)
-            && (1..=WORKLOAD_THINK_MS_MAX).contains(&self.think_ms_max)
+        (1..=MAX_WORKLOAD_CLIENTS).contains(&self.clients)
+            && (1..=MAX_WORKLOAD_KEYS).contains(&self.keys)
+            && (1..=MAX_WORKLOAD_THINK_MS).contains(&self.think_ms_max)
             && shares.iter().sum::<u64>() <= 1_000
             && self.family_permille <= 1_000
             && open_is_in_range

@@ -15,7 +15,7 @@ use types::{
 use super::*;
 
 fn generator(plan: WorkloadPlan) -> OperationGenerator {
-    OperationGenerator::new(plan, KeyTable::of(&plan), 1, 1, ClientId::new(2))
+    OperationGenerator::new(plan, KeyTable::new(&plan), 1, 1, ClientId::new(2))
 }
 
 /// Draws 1,000 commands for one client.
@@ -95,8 +95,8 @@ fn written_values_are_unique() {
         _ => Vec::new(),
     };
     let values: Vec<Bytes> = commands(plan).into_iter().flat_map(values).collect();
-    let different: BTreeSet<&Bytes> = values.iter().collect();
-    assert!(values.len() > 800 && different.len() == values.len());
+    let distinct: BTreeSet<&Bytes> = values.iter().collect();
+    assert!(values.len() > 800 && distinct.len() == values.len());
 }
 
 #[test]
@@ -125,14 +125,14 @@ fn key_frequencies_match_distribution() {
 #[test]
 fn largest_zipf_table_has_no_zero_weights() {
     let plan = WorkloadPlan {
-        keys: WORKLOAD_KEYS_MAX,
+        keys: MAX_WORKLOAD_KEYS,
         key_choice: KeyChoice::Zipf,
         ..WorkloadPlan::default()
     };
-    let KeyTable::Weights(sums) = KeyTable::of(&plan) else {
-        panic!("Zipf's law has weights");
+    let KeyTable::Weights(sums) = KeyTable::new(&plan) else {
+        panic!("expected a weighted table");
     };
-    assert_eq!(sums.len() as u64, u64::from(WORKLOAD_KEYS_MAX));
+    assert_eq!(sums.len() as u64, u64::from(MAX_WORKLOAD_KEYS));
     assert!(sums.is_sorted_by(|a, b| a < b), "a key has no weight");
 }
 
@@ -154,30 +154,30 @@ fn compare_and_set_expects_last_seen_value() {
         Command::CompareAndSet { expected, .. } => expected.clone(),
         other => panic!("{other:?}"),
     };
-    let answer = |swapped, found: Option<&'static str>| CommandResult::CompareAndSet {
+    let cas_result = |swapped, found: Option<&'static str>| CommandResult::CompareAndSet {
         swapped,
         found: found.map(|value| Bytes::from_static(value.as_bytes())),
     };
     let first = next(&mut generator);
     assert_eq!(expected(&first), None);
-    generator.learn(&first, &answer(false, Some("other")));
+    generator.cache_result(&first, &cas_result(false, Some("other")));
     let second = next(&mut generator);
     assert_eq!(expected(&second).as_deref(), Some(&b"other"[..]));
-    generator.learn(&second, &answer(true, Some("other")));
+    generator.cache_result(&second, &cas_result(true, Some("other")));
     let third = next(&mut generator);
     assert_eq!(expected(&third).as_deref(), Some(&b"C2@1.2"[..]));
 }
 
 #[test]
 fn out_of_range_plan_is_invalid() {
-    type Spoil = fn(&mut WorkloadPlan);
-    let spoil: [Spoil; 11] = [
+    type Mutation = fn(&mut WorkloadPlan);
+    let mutate: [Mutation; 11] = [
         |plan| plan.clients = 0,
-        |plan| plan.clients = WORKLOAD_CLIENTS_MAX + 1,
+        |plan| plan.clients = MAX_WORKLOAD_CLIENTS + 1,
         |plan| plan.keys = 0,
-        |plan| plan.keys = WORKLOAD_KEYS_MAX + 1,
+        |plan| plan.keys = MAX_WORKLOAD_KEYS + 1,
         |plan| plan.think_ms_max = 0,
-        |plan| plan.think_ms_max = WORKLOAD_THINK_MS_MAX + 1,
+        |plan| plan.think_ms_max = MAX_WORKLOAD_THINK_MS + 1,
         |plan| plan.append_permille = 401,
         |plan| plan.family_permille = 1_001,
         |plan| plan.scan_permille = u32::MAX,
@@ -185,25 +185,25 @@ fn out_of_range_plan_is_invalid() {
         |plan| plan.client_loop = ClientLoop::Open { open_max: 65 },
     ];
     assert!(WorkloadPlan::default().is_valid());
-    for (nth, spoil) in spoil.iter().enumerate() {
+    for (nth, mutate) in mutate.iter().enumerate() {
         let mut plan = WorkloadPlan::default();
-        spoil(&mut plan);
+        mutate(&mut plan);
         assert!(!plan.is_valid(), "{nth}");
     }
 }
 
 /// Feeds the checker events from two clients. Client 2 runs many operations while client 1 waits
 /// for each reply.
-struct JudgedClients {
-    judge: HistoryJudge,
+struct CheckedClients {
+    checker: HistoryChecker,
     last: u64,
 }
 
-impl JudgedClients {
+impl CheckedClients {
     fn invoke(&mut self, client: u64, command: Command) -> (ClientId, OperationId) {
         self.last += 1;
         let (client, operation) = (ClientId::new(client), OperationId::new(self.last));
-        self.judge.take(&HistoryEvent::Invoked {
+        self.checker.observe(&HistoryEvent::Invoked {
             client,
             operation,
             at: VirtualTime::ZERO,
@@ -213,7 +213,7 @@ impl JudgedClients {
     }
 
     fn returned(&mut self, (client, operation): (ClientId, OperationId), state: OperationState) {
-        self.judge.take(&HistoryEvent::Returned {
+        self.checker.observe(&HistoryEvent::Returned {
             client,
             operation,
             at: VirtualTime::ZERO,
@@ -239,8 +239,8 @@ impl JudgedClients {
 #[test]
 fn very_late_reply_is_still_checked() {
     let key = || Bytes::from_static(b"k");
-    let mut clients = JudgedClients {
-        judge: HistoryJudge::new(true),
+    let mut clients = CheckedClients {
+        checker: HistoryChecker::new(true),
         last: 0,
     };
     for round in 0..20 {
@@ -252,16 +252,20 @@ fn very_late_reply_is_still_checked() {
         }
         clients.write_other_key();
         // Simulate another worker resuming from the serialized checker.
-        clients.judge = codec::decode(&codec::encode(&clients.judge)).expect("a judge");
+        clients.checker =
+            codec::decode(&codec::encode(&clients.checker)).expect("checker should round-trip");
         clients.done(get, CommandResult::Get { value: None });
-        assert_eq!(clients.judge.check().verdict, HistoryVerdict::Linearizable);
+        assert_eq!(
+            clients.checker.check().verdict,
+            HistoryVerdict::Linearizable
+        );
     }
     let get = clients.invoke(1, Command::get(key()));
     clients.write_other_key();
     let value = Some(Bytes::from_static(b"never written"));
     clients.done(get, CommandResult::Get { value });
-    let HistoryVerdict::Broken(unplaced) = clients.judge.check().verdict else {
-        panic!("the judge accepted a value that was never written");
+    let HistoryVerdict::Broken(unplaced) = clients.checker.check().verdict else {
+        panic!("the checker accepted a value that was never written");
     };
     assert_eq!(
         (unplaced.operation.client, unplaced.operation.operation),

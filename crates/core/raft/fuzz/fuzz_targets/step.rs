@@ -10,7 +10,7 @@ use libfuzzer_sys::fuzz_target;
 
 struct FromBytes<'a>(&'a [u8]);
 
-impl sequence::Numbers for FromBytes<'_> {
+impl sequence::RandomSource for FromBytes<'_> {
     fn below(&mut self, bound: u64) -> u64 {
         let width = if bound > 256 { 8 } else { 1 };
         let (head, rest) = self.0.split_at(width.min(self.0.len()));

@@ -20,7 +20,10 @@ fn log(terms: &[u64]) -> Log {
         index: LogIndex::new(5),
         term: Term::new(2),
     };
-    let entries = (6..).zip(terms).map(|(at, &of)| entry(at, of)).collect();
+    let entries = (6..)
+        .zip(terms)
+        .map(|(at, &term)| entry(at, term))
+        .collect();
     Log::new(truncated, 77, entries, Instrumented::TRACED)
 }
 
@@ -57,7 +60,7 @@ fn ranges_are_clamped_to_log_bounds() {
 }
 
 #[test]
-fn cut_removes_prefix_hashes() {
+fn truncation_removes_prefix_hashes() {
     let mut log = log(&[2, 3]);
     let before = log.prefix_hash(at(6));
     log.truncate_from(at(7));
@@ -141,7 +144,7 @@ enum Change {
     Push(u64),
     /// A batch of entries, each given as its term increment.
     Batch(Vec<u64>),
-    Cut(u64),
+    Truncate(u64),
     Compact(u64),
     Take,
     Merge,
@@ -152,7 +155,7 @@ fn change() -> impl Strategy<Value = Change> {
     prop_oneof![
         4 => (0_u64..2).prop_map(Change::Push),
         4 => prop::collection::vec(0_u64..2, 0..5).prop_map(Change::Batch),
-        2 => (6_u64..20).prop_map(Change::Cut),
+        2 => (6_u64..20).prop_map(Change::Truncate),
         1 => (0_u64..20).prop_map(Change::Compact),
         1 => Just(Change::Take),
         1 => Just(Change::Merge),
@@ -166,7 +169,7 @@ fn change() -> impl Strategy<Value = Change> {
 struct Model {
     terms: Vec<u64>,
     durable: usize,
-    gone: usize,
+    compacted: usize,
 }
 
 impl Model {
@@ -175,8 +178,8 @@ impl Model {
     }
 
     /// Applies the operation to both the model and the log.
-    fn follow(&mut self, change: Change, log: &mut Log) {
-        let place = |index: u64| usize::try_from(index.saturating_sub(5)).expect("small");
+    fn apply(&mut self, change: Change, log: &mut Log) {
+        let offset = |index: u64| usize::try_from(index.saturating_sub(5)).expect("out of range");
         match change {
             Change::Push(step) => {
                 self.terms.push(self.last_term() + step);
@@ -193,14 +196,14 @@ impl Model {
             Change::Compact(to) => {
                 // A peer compacts only entries that are on disk.
                 log.take_unwritten();
-                if place(to) <= self.durable {
-                    self.gone = self.gone.max(place(to));
+                if offset(to) <= self.durable {
+                    self.compacted = self.compacted.max(offset(to));
                     log.compact(at(to.max(5)));
                 }
             }
-            Change::Cut(from) if from < 6 + self.gone as u64 => {}
-            Change::Cut(from) => {
-                self.terms.truncate(place(from - 1));
+            Change::Truncate(from) if from < 6 + self.compacted as u64 => {}
+            Change::Truncate(from) => {
+                self.terms.truncate(offset(from - 1));
                 self.durable = self.durable.min(self.terms.len());
                 log.truncate_from(at(from));
             }
@@ -209,7 +212,7 @@ impl Model {
             }
             Change::Merge => log.merge_batches(),
             Change::Persist(to) => {
-                self.durable = self.durable.max(place(to).min(self.terms.len()));
+                self.durable = self.durable.max(offset(to).min(self.terms.len()));
                 log.persist(at(to.max(5)));
             }
         }
@@ -224,45 +227,45 @@ proptest! {
         changes in prop::collection::vec(change(), 0..40),
         probe in 0_u64..25,
         term in 0_u64..10,
-        within_limits in (0_u64..25, 0_u64..25, 1_usize..6),
+        limits in (0_u64..25, 0_u64..25, 1_usize..6),
     ) {
         let mut log = log(&[]);
         let mut list = Model::default();
-        let (mut unmerged, mut same_list) = (log.clone(), Model::default());
+        let (mut unmerged, mut unmerged_model) = (log.clone(), Model::default());
         for change in changes {
             if !matches!(change, Change::Merge) {
-                same_list.follow(change.clone(), &mut unmerged);
+                unmerged_model.apply(change.clone(), &mut unmerged);
             }
-            list.follow(change, &mut log);
+            list.apply(change, &mut log);
         }
         prop_assert_eq!(codec::hash_of(&log), codec::hash_of(&unmerged));
-        let Model { terms, durable, gone } = list;
+        let Model { terms, durable, compacted } = list;
         let all = (6..).zip(terms.iter().copied());
-        let model: Vec<(u64, u64)> = all.skip(gone).collect();
-        let truncated = (5 + gone as u64, gone.checked_sub(1).map_or(2, |last| terms[last]));
+        let model: Vec<(u64, u64)> = all.skip(compacted).collect();
+        let truncated = (5 + compacted as u64, compacted.checked_sub(1).map_or(2, |last| terms[last]));
         prop_assert_eq!(log.truncated().term.get(), truncated.1);
         let known: Vec<_> = (0..25).map(|i| log.term(at(i)).map(Term::get)).collect();
         let expected: Vec<_> = (0..25)
             .map(|i| model.iter().chain([&truncated]).find(|(at, _)| *at == i).map(|(_, t)| *t))
             .collect();
         prop_assert_eq!(known, expected);
-        let held: Vec<(u64, u64)> = log
+        let stored: Vec<(u64, u64)> = log
             .entries(at(0), at(100))
             .map(|e| (e.index.get(), e.term.get()))
             .collect();
-        prop_assert_eq!(&held, &model);
+        prop_assert_eq!(&stored, &model);
         prop_assert_eq!(log.last_index(), at(5 + terms.len() as u64));
         prop_assert_eq!(log.persisted(), at(5 + durable as u64));
-        let agreeable = model
+        let possible_match = model
             .iter()
             .rev()
             .find(|(i, t)| *i <= probe && *t <= term)
             .map_or(truncated, |&position| position);
         let found = log.find_conflict_by_term(at(probe), Term::new(term));
-        prop_assert_eq!((found.index.get(), found.term.get()), agreeable);
-        let (from, to, count) = within_limits;
+        prop_assert_eq!((found.index.get(), found.term.get()), possible_match);
+        let (from, to, count) = limits;
         if from > truncated.0 && from <= to && to <= log.last_index().get() {
-            let (entries, bytes) = log.within_limits(at(from), at(to), count, usize::MAX);
+            let (entries, bytes) = log.slice_within_limits(at(from), at(to), count, usize::MAX);
             let range = log.entries(at(from), at(to)).take(count);
             let range: Vec<Entry> = range.cloned().collect();
             prop_assert_eq!(bytes, range.iter().map(|entry| entry.data.len()).sum::<usize>());

@@ -6,8 +6,8 @@ fn ids(ids: &[u64]) -> Vec<PeerId> {
     ids.iter().copied().map(PeerId::new).collect()
 }
 
-fn of(voters: &[u64]) -> Membership {
-    Membership::new(ConfState::of_voters(ids(voters))).expect("a membership")
+fn membership(voters: &[u64]) -> Membership {
+    Membership::new(ConfState::from_voters(ids(voters))).expect("invalid membership")
 }
 
 fn change(transition: Transition, changes: &[SingleChange]) -> ConfChange {
@@ -22,51 +22,57 @@ fn add(peer: u64) -> SingleChange {
     SingleChange::AddVoter(PeerId::new(peer))
 }
 
-fn learn(peer: u64) -> SingleChange {
+fn add_learner(peer: u64) -> SingleChange {
     SingleChange::AddLearner(PeerId::new(peer))
 }
 
-fn drop_peer(peer: u64) -> SingleChange {
+fn remove_peer(peer: u64) -> SingleChange {
     SingleChange::Remove(PeerId::new(peer))
 }
 
 #[test]
 fn single_change_skips_joint_consensus() {
-    let next = of(&[1, 2, 3])
-        .after(&ConfChange::single(add(4)))
-        .expect("simple");
-    assert_eq!(next.state(), &ConfState::of_voters(ids(&[1, 2, 3, 4])));
+    let next = membership(&[1, 2, 3])
+        .with_change(&ConfChange::single(add(4)))
+        .expect("change failed");
+    assert_eq!(next.state(), &ConfState::from_voters(ids(&[1, 2, 3, 4])));
     let next = next
-        .after(&ConfChange::single(drop_peer(1)))
-        .expect("simple");
-    assert_eq!(next.state(), &ConfState::of_voters(ids(&[2, 3, 4])));
+        .with_change(&ConfChange::single(remove_peer(1)))
+        .expect("change failed");
+    assert_eq!(next.state(), &ConfState::from_voters(ids(&[2, 3, 4])));
 }
 
 #[test]
 fn multiple_changes_enter_joint_with_auto_leave() {
-    let changes = change(Transition::Auto, &[add(4), drop_peer(1)]);
-    let joint = of(&[1, 2, 3]).after(&changes).expect("joint");
+    let changes = change(Transition::Auto, &[add(4), remove_peer(1)]);
+    let joint = membership(&[1, 2, 3])
+        .with_change(&changes)
+        .expect("change failed");
     assert_eq!(joint.state().voters, ids(&[2, 3, 4]));
     assert_eq!(joint.state().outgoing, ids(&[1, 2, 3]));
     assert!(joint.state().auto_leave);
-    let left = joint.after(&ConfChange::leave_joint()).expect("left");
-    assert_eq!(left.state(), &ConfState::of_voters(ids(&[2, 3, 4])));
+    let left = joint
+        .with_change(&ConfChange::leave_joint())
+        .expect("change failed");
+    assert_eq!(left.state(), &ConfState::from_voters(ids(&[2, 3, 4])));
 }
 
 #[test]
 fn explicit_joint_config_does_not_auto_leave() {
-    let joint = of(&[1])
-        .after(&change(Transition::JointExplicit, &[add(2)]))
-        .expect("joint");
+    let joint = membership(&[1])
+        .with_change(&change(Transition::JointExplicit, &[add(2)]))
+        .expect("change failed");
     assert!(joint.is_joint() && !joint.state().auto_leave);
-    let refused = joint.after(&ConfChange::single(add(3)));
-    assert_eq!(refused, Err(ConfChangeError::StillJoint));
+    let result = joint.with_change(&ConfChange::single(add(3)));
+    assert_eq!(result, Err(ConfChangeError::StillJoint));
 }
 
 #[test]
 fn demoted_voter_keeps_vote_until_leaving_joint() {
-    let demoted = change(Transition::Auto, &[learn(1), add(4)]);
-    let joint = of(&[1, 2, 3]).after(&demoted).expect("joint");
+    let demoted = change(Transition::Auto, &[add_learner(1), add(4)]);
+    let joint = membership(&[1, 2, 3])
+        .with_change(&demoted)
+        .expect("change failed");
     let one = PeerId::new(1);
     assert_eq!(joint.state().learners_next, [one]);
     assert!(joint.state().learners.is_empty());
@@ -77,21 +83,27 @@ fn demoted_voter_keeps_vote_until_leaving_joint() {
             outgoing: true
         }
     );
-    let left = joint.after(&ConfChange::leave_joint()).expect("left");
+    let left = joint
+        .with_change(&ConfChange::leave_joint())
+        .expect("change failed");
     assert_eq!(left.state().learners, [one]);
     assert!(!left.is_voter(one) && left.contains(one));
 }
 
 #[test]
 fn promotion_and_demotion_are_single_changes() {
-    let learner = of(&[1, 2])
-        .after(&ConfChange::single(learn(3)))
-        .expect("simple");
+    let learner = membership(&[1, 2])
+        .with_change(&ConfChange::single(add_learner(3)))
+        .expect("change failed");
     assert_eq!(learner.voters(), ids(&[1, 2]));
     assert_eq!(learner.members(), ids(&[1, 2, 3]));
-    let voter = learner.after(&ConfChange::single(add(3))).expect("simple");
-    assert_eq!(voter.state(), &ConfState::of_voters(ids(&[1, 2, 3])));
-    let back = voter.after(&ConfChange::single(learn(2))).expect("simple");
+    let voter = learner
+        .with_change(&ConfChange::single(add(3)))
+        .expect("change failed");
+    assert_eq!(voter.state(), &ConfState::from_voters(ids(&[1, 2, 3])));
+    let back = voter
+        .with_change(&ConfChange::single(add_learner(2)))
+        .expect("change failed");
     assert_eq!(
         (back.voters(), back.state().learners.clone()),
         (ids(&[1, 3]), ids(&[2]))
@@ -100,75 +112,81 @@ fn promotion_and_demotion_are_single_changes() {
 
 #[test]
 fn no_op_change_keeps_membership() {
-    let group = of(&[1, 2]);
-    for same in [add(1), drop_peer(9), SingleChange::AddVoter(PeerId::ZERO)] {
-        assert_eq!(group.after(&ConfChange::single(same)).as_ref(), Ok(&group));
+    let group = membership(&[1, 2]);
+    for same in [add(1), remove_peer(9), SingleChange::AddVoter(PeerId::ZERO)] {
+        assert_eq!(
+            group.with_change(&ConfChange::single(same)).as_ref(),
+            Ok(&group)
+        );
     }
 }
 
 #[test]
 fn only_simple_change_can_remove_last_voter() {
-    let nobody = of(&[1])
-        .after(&ConfChange::single(drop_peer(1)))
-        .expect("simple");
-    assert!(nobody.members().is_empty());
-    let joint = change(Transition::JointImplicit, &[drop_peer(1)]);
-    assert_eq!(of(&[1]).after(&joint), Err(ConfChangeError::NoVoters));
+    let empty = membership(&[1])
+        .with_change(&ConfChange::single(remove_peer(1)))
+        .expect("change failed");
+    assert!(empty.members().is_empty());
+    let joint = change(Transition::JointImplicit, &[remove_peer(1)]);
+    assert_eq!(
+        membership(&[1]).with_change(&joint),
+        Err(ConfChangeError::NoVoters)
+    );
 }
 
 #[test]
 fn change_that_leaves_only_learners_is_rejected() {
-    let refused = Err(ConfChangeError::NoVoters);
-    let demoted = of(&[1]).after(&ConfChange::single(learn(1)));
-    assert_eq!(demoted, refused);
-    let with_learner = of(&[1]).after(&ConfChange::single(learn(2)));
+    let expected = Err(ConfChangeError::NoVoters);
+    let demoted = membership(&[1]).with_change(&ConfChange::single(add_learner(1)));
+    assert_eq!(demoted, expected);
+    let with_learner = membership(&[1]).with_change(&ConfChange::single(add_learner(2)));
     let stranded = with_learner
-        .expect("simple")
-        .after(&ConfChange::single(drop_peer(1)));
-    assert_eq!(stranded, refused);
+        .expect("change failed")
+        .with_change(&ConfChange::single(remove_peer(1)));
+    assert_eq!(stranded, expected);
 }
 
 #[test]
 fn leave_joint_fails_when_not_joint() {
-    let refused = of(&[1, 2]).after(&ConfChange::leave_joint());
-    assert_eq!(refused, Err(ConfChangeError::NotJoint));
+    let result = membership(&[1, 2]).with_change(&ConfChange::leave_joint());
+    assert_eq!(result, Err(ConfChangeError::NotJoint));
 }
 
 #[test]
 fn inconsistent_membership_is_rejected() {
     let learner_votes = ConfState {
         learners: ids(&[1]),
-        ..ConfState::of_voters(ids(&[1, 2]))
+        ..ConfState::from_voters(ids(&[1, 2]))
     };
-    let refused = Membership::new(learner_votes);
+    let result = Membership::new(learner_votes);
     assert_eq!(
-        refused,
+        result,
         Err(ConfigError::VotingLearner {
             peer: PeerId::new(1)
         })
     );
-    let leaves_nothing = ConfState {
+    let auto_leave_without_joint = ConfState {
         auto_leave: true,
-        ..ConfState::of_voters(ids(&[1, 2]))
+        ..ConfState::from_voters(ids(&[1, 2]))
     };
     assert_eq!(
-        Membership::new(leaves_nothing),
+        Membership::new(auto_leave_without_joint),
         Err(ConfigError::AutoLeaveWithoutJoint)
     );
-    let zero = Membership::new(ConfState::of_voters(ids(&[0, 1])));
+    let zero = Membership::new(ConfState::from_voters(ids(&[0, 1])));
     assert_eq!(zero, Err(ConfigError::ZeroPeer));
 }
 
 fn single_change() -> impl Strategy<Value = SingleChange> {
     (1_u64..7, 0..3).prop_map(|(peer, kind)| match kind {
         0 => add(peer),
-        1 => learn(peer),
-        _ => drop_peer(peer),
+        1 => add_learner(peer),
+        _ => remove_peer(peer),
     })
 }
 
 /// Whether every majority of one group shares a voter with every majority of the other.
-fn majorities_meet(one: &[PeerId], other: &[PeerId]) -> bool {
+fn majorities_overlap(one: &[PeerId], other: &[PeerId]) -> bool {
     let both = one.iter().filter(|peer| other.contains(peer)).count();
     let need = |voters: &[PeerId]| crate::quorum::majority(voters.len());
     // The smallest possible overlap: each majority contains as few of the common voters as
@@ -185,10 +203,10 @@ proptest! {
         start in prop::collection::btree_set(1_u64..7, 1..6),
         changes in prop::collection::vec(single_change(), 1..6),
     ) {
-        let start = of(&start.into_iter().collect::<Vec<_>>());
+        let start = membership(&start.into_iter().collect::<Vec<_>>());
         let mut one_by_one = start.clone();
         for &single in &changes {
-            let Ok(next) = one_by_one.after(&ConfChange::single(single)) else {
+            let Ok(next) = one_by_one.with_change(&ConfChange::single(single)) else {
                 // Applied one at a time, the changes would leave the group without voters. They may
                 // still be valid as a single joint change.
                 return Ok(());
@@ -196,9 +214,9 @@ proptest! {
             one_by_one = next;
         }
         let at_once = change(Transition::JointExplicit, &changes);
-        match start.after(&at_once) {
+        match start.with_change(&at_once) {
             Ok(joint) => {
-                let left = joint.after(&ConfChange::leave_joint()).expect("joint");
+                let left = joint.with_change(&ConfChange::leave_joint()).expect("change failed");
                 prop_assert_eq!(left, one_by_one);
             }
             Err(error) => {
@@ -213,8 +231,8 @@ proptest! {
         start in prop::collection::btree_set(1_u64..7, 1..6),
         changes in prop::collection::vec(single_change(), 1..5),
     ) {
-        let before = of(&start.into_iter().collect::<Vec<_>>());
-        let Ok(after) = before.after(&change(Transition::Auto, &changes)) else {
+        let before = membership(&start.into_iter().collect::<Vec<_>>());
+        let Ok(after) = before.with_change(&change(Transition::Auto, &changes)) else {
             return Ok(());
         };
         prop_assert!(Membership::new(after.state().clone()).is_ok(), "{:?}", after);
@@ -222,7 +240,7 @@ proptest! {
             // A quorum of a joint configuration contains a majority of the old voters.
             prop_assert_eq!(&after.state().outgoing, &before.state().voters);
         } else if !after.voters().is_empty() {
-            prop_assert!(majorities_meet(&before.state().voters, &after.state().voters));
+            prop_assert!(majorities_overlap(&before.state().voters, &after.state().voters));
         }
     }
 }

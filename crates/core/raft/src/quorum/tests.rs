@@ -5,7 +5,7 @@ use proptest::prelude::*;
 use super::*;
 
 /// Reference implementation: the highest index that more than half of the voters have.
-fn reached_naive(matched: &[LogIndex]) -> LogIndex {
+fn quorum_index_naive(matched: &[LogIndex]) -> LogIndex {
     matched
         .iter()
         .copied()
@@ -18,10 +18,10 @@ fn reached_naive(matched: &[LogIndex]) -> LogIndex {
 
 /// An election is decided if the missing votes cannot change its result.
 fn vote_result_naive(voters: usize, yes: usize, no: usize) -> VoteResult {
-    let silent = voters - yes - no;
+    let missing = voters - yes - no;
     if 2 * yes > voters {
         VoteResult::Won
-    } else if 2 * (yes + silent) <= voters {
+    } else if 2 * (yes + missing) <= voters {
         VoteResult::Lost
     } else {
         VoteResult::Open
@@ -32,18 +32,21 @@ fn vote_result_naive(voters: usize, yes: usize, no: usize) -> VoteResult {
 fn is_quorum_naive(conf_state: &ConfState, peers: &[PeerId]) -> bool {
     [&conf_state.voters, &conf_state.outgoing]
         .into_iter()
-        .filter(|half| !half.is_empty())
-        .all(|half| 2 * half.iter().filter(|id| peers.contains(id)).count() > half.len())
+        .filter(|voters| !voters.is_empty())
+        .all(|voters| 2 * voters.iter().filter(|id| peers.contains(id)).count() > voters.len())
 }
 
 /// The highest index that some quorum has. Tries all subsets of peers.
-fn jointly_reached_naive(conf_state: &ConfState, matched: &BTreeMap<PeerId, LogIndex>) -> LogIndex {
+fn joint_quorum_index_naive(
+    conf_state: &ConfState,
+    matched: &BTreeMap<PeerId, LogIndex>,
+) -> LogIndex {
     let peers: Vec<PeerId> = matched.keys().copied().collect();
     (0_u32..1 << peers.len())
         .map(|mask| {
-            let of = |nth: usize| mask & (1 << nth) != 0;
+            let is_selected = |nth: usize| mask & (1 << nth) != 0;
             let all = peers.iter().enumerate();
-            all.filter(|&(nth, _)| of(nth))
+            all.filter(|&(nth, _)| is_selected(nth))
                 .map(|(_, &peer)| peer)
                 .collect::<Vec<_>>()
         })
@@ -53,8 +56,8 @@ fn jointly_reached_naive(conf_state: &ConfState, matched: &BTreeMap<PeerId, LogI
         .unwrap_or(LogIndex::ZERO)
 }
 
-fn half(voters: &[PeerId], matched: &BTreeMap<PeerId, LogIndex>) -> LogIndex {
-    reached(
+fn voter_set_index(voters: &[PeerId], matched: &BTreeMap<PeerId, LogIndex>) -> LogIndex {
+    quorum_index(
         &mut voters
             .iter()
             .map(|voter| matched[voter])
@@ -73,16 +76,16 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(5_000))]
 
     #[test]
-    fn reached_index_matches_naive_implementation(
+    fn quorum_index_matches_naive_implementation(
         matched in prop::collection::vec(0_u64..12, 0..10),
     ) {
         let mut matched: Vec<LogIndex> = matched.into_iter().map(LogIndex::new).collect();
-        let naive = reached_naive(&matched);
-        prop_assert_eq!(reached(&mut matched), naive);
+        let naive = quorum_index_naive(&matched);
+        prop_assert_eq!(quorum_index(&mut matched), naive);
     }
 
     #[test]
-    fn joint_reached_index_matches_naive_implementation(
+    fn joint_quorum_index_matches_naive_implementation(
         incoming in 1_u8..128,
         outgoing in 1_u8..128,
         matched in prop::collection::vec(0_u64..6, 7),
@@ -94,15 +97,15 @@ proptest! {
         };
         let matched: BTreeMap<PeerId, LogIndex> =
             (1..=7).map(PeerId::new).zip(matched.into_iter().map(LogIndex::new)).collect();
-        let both = jointly_reached(
-            half(&conf_state.voters, &matched),
-            half(&conf_state.outgoing, &matched),
+        let both = joint_quorum_index(
+            voter_set_index(&conf_state.voters, &matched),
+            voter_set_index(&conf_state.outgoing, &matched),
         );
-        prop_assert_eq!(both, jointly_reached_naive(&conf_state, &matched));
+        prop_assert_eq!(both, joint_quorum_index_naive(&conf_state, &matched));
         for index in 0..7 {
             let index = LogIndex::new(index);
-            let why = EntryQuorum::new(&conf_state, index, |peer| matched[&peer]);
-            prop_assert_eq!(why.is_reached(), index <= both, "at {}", index);
+            let quorum = EntryQuorum::new(&conf_state, index, |peer| matched[&peer]);
+            prop_assert_eq!(quorum.is_reached(), index <= both, "at {}", index);
         }
     }
 
@@ -110,22 +113,22 @@ proptest! {
     fn joint_vote_result_matches_naive_implementation(
         incoming in 1_u8..128,
         outgoing in 1_u8..128,
-        answers in prop::collection::vec(prop::option::of(any::<bool>()), 7),
+        responses in prop::collection::vec(prop::option::of(any::<bool>()), 7),
     ) {
         let votes = |voters: &[PeerId], wanted: bool| {
-            let said = |voter: &&PeerId| answers[voter.get() as usize - 1] == Some(wanted);
-            voters.iter().filter(said).count()
+            let has_vote = |voter: &&PeerId| responses[voter.get() as usize - 1] == Some(wanted);
+            voters.iter().filter(has_vote).count()
         };
-        let of = |voters: &[PeerId]| (voters.len(), votes(voters, true), votes(voters, false));
-        let (incoming, outgoing) = (of(&peers(incoming)), of(&peers(outgoing)));
+        let tally = |voters: &[PeerId]| (voters.len(), votes(voters, true), votes(voters, false));
+        let (incoming, outgoing) = (tally(&peers(incoming)), tally(&peers(outgoing)));
         let naive = |(all, yes, no)| vote_result_naive(all, yes, no);
         let expected = match (naive(incoming), naive(outgoing)) {
             (VoteResult::Won, VoteResult::Won) => VoteResult::Won,
             (VoteResult::Lost, _) | (_, VoteResult::Lost) => VoteResult::Lost,
             _ => VoteResult::Open,
         };
-        let ours = |(all, yes, no)| vote_result(all, yes, no);
-        prop_assert_eq!(joint_vote_result(ours(incoming), ours(outgoing)), expected);
+        let actual = |(all, yes, no)| vote_result(all, yes, no);
+        prop_assert_eq!(joint_vote_result(actual(incoming), actual(outgoing)), expected);
     }
 }
 
@@ -147,7 +150,7 @@ fn vote_result_matches_naive_implementation() {
 #[test]
 fn empty_group_cannot_elect_or_commit() {
     assert_ne!(vote_result(0, 0, 0), VoteResult::Won);
-    assert_eq!(reached::<LogIndex>(&mut []), LogIndex::ZERO);
+    assert_eq!(quorum_index::<LogIndex>(&mut []), LogIndex::ZERO);
 }
 
 #[test]
@@ -159,10 +162,10 @@ fn entry_quorum_lists_voters_with_and_without_entry() {
         ..ConfState::default()
     };
     let matched = |peer| LogIndex::new(if peer == three { 9 } else { 4 });
-    let why = EntryQuorum::new(&conf_state, LogIndex::new(5), matched);
+    let quorum = EntryQuorum::new(&conf_state, LogIndex::new(5), matched);
     assert_eq!(
-        (why.incoming.have, why.incoming.lack),
+        (quorum.incoming.have, quorum.incoming.lack),
         (vec![three], vec![one, two])
     );
-    assert_eq!(why.outgoing.expect("joint").lack, [one]);
+    assert_eq!(quorum.outgoing.expect("not joint").lack, [one]);
 }

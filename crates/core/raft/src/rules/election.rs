@@ -9,7 +9,7 @@ use crate::quorum::VoteResult;
 /// term. Only requests get a response (paper, figure 2: "reply false if term < currentTerm";
 /// pitfall X7).
 #[must_use]
-pub fn answers_stale(kind: MessageKind) -> bool {
+pub fn responds_to_stale(kind: MessageKind) -> bool {
     !kind.is_response()
 }
 
@@ -102,11 +102,11 @@ pub fn decide_pre_vote(request: &PreVoteRequest) -> VoteVerdict {
     }
 }
 
-/// Whether the leader passes the quorum check (thesis, section 6.2). `heard` is tallied like an
+/// Whether the leader passes the quorum check (thesis, section 6.2). `responses` is tallied like an
 /// election in which a voter votes yes if it responded within the election timeout.
 #[must_use]
-pub fn keeps_leading(heard: VoteResult) -> bool {
-    heard == VoteResult::Won
+pub fn passes_quorum_check(responses: VoteResult) -> bool {
+    responses == VoteResult::Won
 }
 
 /// The input of [`decide_vote`]. The request is for the current term.
@@ -157,16 +157,16 @@ pub fn own_vote_counts(current: HardState, durable: HardState) -> bool {
     durable.term == current.term && durable.vote == current.vote
 }
 
-/// Whether a vote cast in term `given` counts. A vote from an earlier term does not, because the
+/// Whether a vote cast in `vote_term` counts. A vote from an earlier term does not, because the
 /// voter may since have voted for another candidate (paper, section 5.2; pitfall X26).
 #[must_use]
-pub fn vote_counts(given: Term, own: Term) -> bool {
-    given == own
+pub fn vote_counts(vote_term: Term, own: Term) -> bool {
+    vote_term == own
 }
 
 /// The initial `next` index of each follower when the new leader's log ends at `last` (paper,
 /// figure 2). It must be reinitialized after every election (pitfall S0-10).
 #[must_use]
-pub fn next_at_election(last: LogIndex) -> LogIndex {
+pub fn initial_next_index(last: LogIndex) -> LogIndex {
     last.next()
 }

@@ -14,6 +14,7 @@ pub struct PrevCheck {
     pub truncated: LogIndex,
 }
 
+/// The result of the log consistency check, [`check_prev`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PrevVerdict {
     /// The logs match up to `prev`.
@@ -78,7 +79,7 @@ pub fn splice(check: &SpliceCheck) -> Splice {
 /// The index up to which a follower acknowledges an append: the last entry of the message. Its own
 /// log may be longer, with entries that the leader does not have (pitfall X2).
 #[must_use]
-pub fn acknowledged(message_end: LogIndex, _last: LogIndex) -> LogIndex {
+pub fn acked_index(message_end: LogIndex, _last: LogIndex) -> LogIndex {
     message_end
 }
 
@@ -104,6 +105,7 @@ pub struct SnapshotCheck {
     pub own_term: Option<Term>,
 }
 
+/// What a follower does with a snapshot. See [`decide_snapshot`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SnapshotVerdict {
     /// Everything in the snapshot is already committed locally.

@@ -4,38 +4,38 @@
 use types::id::PeerId;
 use types::raft::{LogIndex, Term};
 
-/// Whether the leader of term `led` may still send entries in term `own`. Only the leader of the
+/// Whether the leader of `leader_term` may still send entries in term `own`. Only the leader of the
 /// current term may (paper, section 5.2; pitfall X27).
 #[must_use]
-pub fn sends_entries(led: Term, own: Term) -> bool {
-    led == own
+pub fn may_send_entries(leader_term: Term, own: Term) -> bool {
+    leader_term == own
 }
 
-/// The input of [`next_after_refusal`].
+/// The input of [`next_after_rejection`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Refusal {
+pub struct Rejection {
     pub matched: LogIndex,
     /// The `prev` index of the rejected append.
     pub refused: LogIndex,
     /// The last index at which the logs can still match. It is before `refused`, and neither its
     /// index nor its term exceeds the follower's hint.
-    pub agreeable: LogIndex,
+    pub possible_match: LogIndex,
 }
 
-/// Returns the next index to send after a rejected append: the one after `agreeable`. This skips
-/// whole terms instead of backing up one entry at a time (paper, end of section 5.3). The result is
-/// always above the match index and never higher than before.
+/// Returns the next index to send after a rejected append: the one after `possible_match`. This
+/// skips whole terms instead of backing up one entry at a time (paper, end of section 5.3). The
+/// result is always above the match index and never higher than before.
 #[must_use]
-pub fn next_after_refusal(refusal: &Refusal) -> LogIndex {
-    let floor = refusal.matched.next();
-    let ceiling = refusal.refused.max(floor);
-    refusal.agreeable.next().clamp(floor, ceiling)
+pub fn next_after_rejection(rejection: &Rejection) -> LogIndex {
+    let floor = rejection.matched.next();
+    let ceiling = rejection.refused.max(floor);
+    rejection.possible_match.next().clamp(floor, ceiling)
 }
 
 /// The leader's own match index, which is its persisted index. Entries that are only in memory do
 /// not count toward the quorum.
 #[must_use]
-pub fn own_match(durable: LogIndex, _last: LogIndex) -> LogIndex {
+pub fn leader_match_index(durable: LogIndex, _last: LogIndex) -> LogIndex {
     durable
 }
 
@@ -50,6 +50,7 @@ pub struct CommitCheck {
     pub commit: LogIndex,
 }
 
+/// Whether the commit index advances. See [`leader_commit`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CommitVerdict {
     Advance {
@@ -112,13 +113,13 @@ pub fn may_propose(transferee: Option<PeerId>) -> bool {
 /// Whether the transferee has the whole log and may start its election (thesis, section 3.10, step
 /// 3).
 #[must_use]
-pub fn may_hand_over(matched: LogIndex, last: LogIndex) -> bool {
+pub fn may_send_timeout_now(matched: LogIndex, last: LogIndex) -> bool {
     matched == last
 }
 
 /// Whether to cancel a leadership transfer. It must end after an election timeout (thesis, section
 /// 3.10), or the group would never accept a proposal again (pitfall X13).
 #[must_use]
-pub fn ends_transfer(timeout_passed: bool) -> bool {
+pub fn should_abort_transfer(timeout_passed: bool) -> bool {
     timeout_passed
 }

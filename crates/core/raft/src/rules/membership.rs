@@ -3,6 +3,7 @@
 use types::id::PeerId;
 use types::raft::{ConfState, LogIndex};
 
+/// Whether a member of the group votes (thesis, section 4.2.1).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MemberKind {
     Voter,
@@ -12,7 +13,7 @@ pub enum MemberKind {
 
 /// Whether a member counts toward a quorum. Learners do not (thesis, section 4.2.1).
 #[must_use]
-pub fn is_counted(kind: MemberKind) -> bool {
+pub fn counts_toward_quorum(kind: MemberKind) -> bool {
     kind == MemberKind::Voter
 }
 
@@ -34,7 +35,7 @@ pub fn may_propose_change(check: &ChangeCheck) -> bool {
 /// Upper bound on the index of an unapplied membership change in a new leader's log. To avoid
 /// scanning the log, this is conservatively the last index.
 #[must_use]
-pub fn pending_at_election(last: LogIndex) -> LogIndex {
+pub fn initial_pending_change(last: LogIndex) -> LogIndex {
     last
 }
 
@@ -42,7 +43,7 @@ pub fn pending_at_election(last: LogIndex) -> LogIndex {
 /// because it includes all later changes (pitfalls S2-5, S4-1).
 #[must_use]
 pub fn members_at_start(disk: Option<ConfState>, voters: Vec<PeerId>) -> ConfState {
-    disk.unwrap_or_else(|| ConfState::of_voters(voters))
+    disk.unwrap_or_else(|| ConfState::from_voters(voters))
 }
 
 /// The membership after restoring a snapshot. It must come from the snapshot, because the changes

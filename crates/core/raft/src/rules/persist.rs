@@ -14,10 +14,11 @@ pub struct PersistCheck {
     pub durable: HardState,
 }
 
+/// When a message may be sent. See [`release`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Release {
     /// Send immediately, without waiting for the Ready to be persisted.
-    AtOnce,
+    Immediate,
     /// Send after this Ready and all earlier ones are persisted.
     AfterPersist,
 }
@@ -26,10 +27,10 @@ pub enum Release {
 /// acknowledgments always wait, and rejections wait if the term or vote is not persisted yet.
 /// Otherwise the peer could contradict them after a crash. All other messages are sent immediately.
 #[must_use]
-pub fn release(promise: &PersistCheck) -> Release {
-    let state_is_durable = promise.durable.term == promise.current.term
-        && promise.durable.vote == promise.current.vote;
-    match promise.kind {
+pub fn release(check: &PersistCheck) -> Release {
+    let state_is_durable =
+        check.durable.term == check.current.term && check.durable.vote == check.current.vote;
+    match check.kind {
         MessageKind::Append
         | MessageKind::Heartbeat
         | MessageKind::HeartbeatResponse
@@ -46,13 +47,13 @@ pub fn release(promise: &PersistCheck) -> Release {
         | MessageKind::ChunkRefused
         | MessageKind::HibernateRequest
         | MessageKind::HibernateResponse
-        | MessageKind::WakeUp => Release::AtOnce,
+        | MessageKind::WakeUp => Release::Immediate,
         MessageKind::RequestVote => Release::AfterPersist,
         MessageKind::RequestVoteResponse | MessageKind::AppendResponse => {
-            if promise.accepts || !state_is_durable {
+            if check.accepts || !state_is_durable {
                 Release::AfterPersist
             } else {
-                Release::AtOnce
+                Release::Immediate
             }
         }
     }
@@ -64,21 +65,21 @@ pub fn release(promise: &PersistCheck) -> Release {
 /// Example: entries 5 to 9 are being written when a new leader replaces 7 to 9. When the first
 /// write is done, only 5 and 6 are durable.
 #[must_use]
-pub fn durable(written: LogIndex, intact: LogIndex) -> LogIndex {
+pub fn durable_index(written: LogIndex, intact: LogIndex) -> LogIndex {
     written.min(intact)
 }
 
 /// The last entry that may be applied: it must be committed, and on this peer's disk (invariant
 /// R10).
 #[must_use]
-pub fn may_apply(commit: LogIndex, durable: LogIndex) -> LogIndex {
+pub fn max_apply_index(commit: LogIndex, durable: LogIndex) -> LogIndex {
     commit.min(durable)
 }
 
-/// The last index to record as passed to the host for applying. `given` is the last committed entry
-/// in the Ready. The commit index may be higher because a Ready is limited in size, and using it
-/// would skip the entries in between (pitfall X9).
+/// The last index to record as passed to the host for applying. `last_returned` is the last
+/// committed entry in the Ready. The commit index may be higher because a Ready is limited in size,
+/// and using it would skip the entries in between (pitfall X9).
 #[must_use]
-pub fn handed_over(given: LogIndex, _commit: LogIndex) -> LogIndex {
-    given
+pub fn applying_index(last_returned: LogIndex, _commit: LogIndex) -> LogIndex {
+    last_returned
 }

@@ -5,14 +5,14 @@ use types::raft::Term;
 /// Whether the leader may use its commit index for reads. A new leader's commit index may be stale
 /// until it commits an entry in its own term (thesis, section 6.4, step 1).
 #[must_use]
-pub fn may_answer_reads(commit_term: Option<Term>, term: Term) -> bool {
+pub fn may_serve_reads(commit_term: Option<Term>, term: Term) -> bool {
     commit_term == Some(term)
 }
 
 /// The heartbeat round that a read must wait for. `round` is the last round sent. Its responses may
 /// predate the read, so the next round is required (thesis, section 6.4, step 3).
 #[must_use]
-pub fn read_waits_for(round: u64) -> u64 {
+pub fn required_read_round(round: u64) -> u64 {
     round + 1
 }
 

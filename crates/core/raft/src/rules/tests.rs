@@ -40,7 +40,7 @@ fn vote_is_cleared_only_by_a_new_term() {
 fn votes_and_appends_require_current_term() {
     let (older, own) = (Term::new(3), Term::new(4));
     assert!(vote_counts(own, own) && !vote_counts(older, own));
-    assert!(sends_entries(own, own) && !sends_entries(older, own));
+    assert!(may_send_entries(own, own) && !may_send_entries(older, own));
 }
 
 #[test]
@@ -72,16 +72,16 @@ fn only_current_term_entries_commit_by_counting() {
 fn next_index_after_rejection_stays_in_bounds() {
     for matched in 0..6 {
         for refused in 0..9 {
-            for agreeable in 0..9 {
-                let next = next_after_refusal(&Refusal {
+            for possible_match in 0..9 {
+                let next = next_after_rejection(&Rejection {
                     matched: at(matched),
                     refused: at(refused),
-                    agreeable: at(agreeable),
+                    possible_match: at(possible_match),
                 });
                 assert!(next > at(matched));
                 assert!(next <= at(refused.max(matched + 1)));
-                if matched < agreeable && agreeable < refused {
-                    assert_eq!(next, at(agreeable + 1));
+                if matched < possible_match && possible_match < refused {
+                    assert_eq!(next, at(possible_match + 1));
                 }
             }
         }
@@ -137,7 +137,7 @@ fn release_delays_messages_that_need_persistence() {
             durable,
         });
         assert_eq!(
-            verdict == Release::AtOnce,
+            verdict == Release::Immediate,
             at_once,
             "{kind:?} {accepts} {is_durable}"
         );

@@ -5,34 +5,37 @@ use types::id::PeerId;
 use types::raft::{MessageKind, Role};
 
 use crate::harness::{
-    Network, append, config, drain, elect, hard_state, heartbeat, index, lone, message, peer,
+    Network, append, config, drain, elect, hard_state, heartbeat, index, message, new_node, peer,
     position, request_vote, restored_with, start, step, term, vote,
 };
 
 /// The number of timeout samples, as in the course.
 const ROUNDS: u64 = 1_000;
 
-fn follower_of(of: u64) -> RawNode {
-    lone(1, 3, restored_with(hard_state(of, 0, 0), &[]))
+fn follower_in_term(term_num: u64) -> RawNode {
+    new_node(1, 3, restored_with(hard_state(term_num, 0, 0), &[]))
 }
 
-fn candidate_of(of: u64) -> RawNode {
-    let mut node = follower_of(of - 1);
+fn candidate_in_term(term_num: u64) -> RawNode {
+    let mut node = follower_in_term(term_num - 1);
     node.campaign();
     drain(&mut node);
-    assert_eq!((node.role(), node.term()), (Role::Candidate, term(of)));
+    assert_eq!(
+        (node.role(), node.term()),
+        (Role::Candidate, term(term_num))
+    );
     node
 }
 
-fn leader_of(of: u64) -> RawNode {
-    let mut node = follower_of(of - 1);
+fn leader_in_term(term_num: u64) -> RawNode {
+    let mut node = follower_in_term(term_num - 1);
     elect(&mut node, &[2]);
     drain(&mut node);
-    assert_eq!(node.term(), term(of));
+    assert_eq!(node.term(), term(term_num));
     node
 }
 
-fn follows_an_append_of_term_2(mut node: RawNode) {
+fn assert_follows_term_2_append(mut node: RawNode) {
     step(&mut node, 2, 2, append(position(0, 0), vec![], 0));
     assert_eq!((node.role(), node.term()), (Role::Follower, term(2)));
     assert_eq!(node.leader(), Some(peer(2)));
@@ -40,30 +43,30 @@ fn follows_an_append_of_term_2(mut node: RawNode) {
 
 #[test]
 fn follower_update_term_from_message_adopts_term() {
-    follows_an_append_of_term_2(follower_of(1));
+    assert_follows_term_2_append(follower_in_term(1));
 }
 
 #[test]
 fn candidate_update_term_from_message_steps_down() {
-    follows_an_append_of_term_2(candidate_of(1));
+    assert_follows_term_2_append(candidate_in_term(1));
 }
 
 #[test]
 fn leader_update_term_from_message_steps_down() {
-    follows_an_append_of_term_2(leader_of(1));
+    assert_follows_term_2_append(leader_in_term(1));
 }
 
 #[test]
 fn start_as_follower_in_term_zero() {
-    let node = lone(1, 3, Restored::default());
+    let node = new_node(1, 3, Restored::default());
     assert_eq!((node.role(), node.leader()), (Role::Follower, None));
     assert_eq!(node.hard_state(), hard_state(0, 0, 0));
 }
 
 #[test]
 fn leader_bcast_beat_once_per_follower() {
-    let mut node = leader_of(1);
-    node.propose("command".into()).expect("a leader");
+    let mut node = leader_in_term(1);
+    node.propose("command".into()).expect("propose failed");
     drain(&mut node);
     node.advance_ticks(1);
     assert_eq!(
@@ -75,7 +78,7 @@ fn leader_bcast_beat_once_per_follower() {
     );
 }
 
-fn starts_an_election_in_term_2(mut node: RawNode) {
+fn assert_campaigns_in_term_2(mut node: RawNode) {
     let mut sent = Vec::new();
     // The longest election timeout is 19 ticks. After 20 ticks, a second election could have
     // started.
@@ -94,26 +97,26 @@ fn starts_an_election_in_term_2(mut node: RawNode) {
 
 #[test]
 fn follower_start_election_requests_votes() {
-    let mut node = follower_of(1);
+    let mut node = follower_in_term(1);
     step(&mut node, 2, 1, heartbeat(0));
     drain(&mut node);
-    starts_an_election_in_term_2(node);
+    assert_campaigns_in_term_2(node);
 }
 
 #[test]
 fn candidate_start_new_election_requests_votes() {
-    starts_an_election_in_term_2(candidate_of(1));
+    assert_campaigns_in_term_2(candidate_in_term(1));
 }
 
 /// Returns the candidate's role after responses from peers 2, 3 and so on. `None` means no
 /// response.
-fn role_after(count: u64, answers: &[Option<bool>]) -> Role {
-    let mut node = lone(1, count, Restored::default());
+fn role_after(count: u64, responses: &[Option<bool>]) -> Role {
+    let mut node = new_node(1, count, Restored::default());
     node.campaign();
     // The peer's own vote counts only once it is persisted.
     drain(&mut node);
-    for (voter, answer) in (2..).zip(answers) {
-        if let Some(granted) = *answer {
+    for (voter, response) in (2..).zip(responses) {
+        if let Some(granted) = *response {
             step(&mut node, voter, 1, vote(granted));
         }
     }
@@ -125,15 +128,15 @@ fn role_after(count: u64, answers: &[Option<bool>]) -> Role {
 fn leader_election_in_one_round_rpc_wins_with_majority() {
     let (yes, none) = (Some(true), None);
     assert_eq!(role_after(1, &[]), Role::Leader);
-    for answers in [&[yes, yes], &[yes, none], &[none, yes]] {
-        assert_eq!(role_after(3, answers), Role::Leader);
+    for responses in [&[yes, yes], &[yes, none], &[none, yes]] {
+        assert_eq!(role_after(3, responses), Role::Leader);
     }
-    for answers in [
+    for responses in [
         &[yes, yes, yes, yes],
         &[yes, yes, yes, none],
         &[yes, yes, none, none],
     ] {
-        assert_eq!(role_after(5, answers), Role::Leader);
+        assert_eq!(role_after(5, responses), Role::Leader);
     }
 }
 
@@ -141,8 +144,8 @@ fn leader_election_in_one_round_rpc_wins_with_majority() {
 fn leader_election_in_one_round_rpc_without_majority() {
     let (yes, no, none) = (Some(true), Some(false), None);
     assert_eq!(role_after(3, &[none, none]), Role::Candidate);
-    for answers in [&[none; 4], &[yes, none, none, none], &[no, no, none, none]] {
-        assert_eq!(role_after(5, answers), Role::Candidate);
+    for responses in [&[none; 4], &[yes, none, none, none], &[no, no, none, none]] {
+        assert_eq!(role_after(5, responses), Role::Candidate);
     }
 }
 
@@ -157,22 +160,22 @@ fn follower_vote_once_per_term() {
         (2, 1, false),
     ] {
         // Peer 3 votes, because peers 1 and 2 are the candidates.
-        let mut node = lone(3, 3, restored_with(hard_state(1, voted, 0), &[]));
+        let mut node = new_node(3, 3, restored_with(hard_state(1, voted, 0), &[]));
         step(&mut node, candidate, 1, request_vote(position(0, 0)));
         assert_eq!(
             drain(&mut node),
             [message(3, candidate, 1, vote(granted))],
-            "voted for {voted}, asked by {candidate}"
+            "voted for {voted}, candidate {candidate}"
         );
     }
 }
 
 #[test]
 fn candidate_fallback_on_append() {
-    for of in [1, 2] {
-        let mut node = candidate_of(1);
-        step(&mut node, 2, of, append(position(0, 0), vec![], 0));
-        assert_eq!((node.role(), node.term()), (Role::Follower, term(of)));
+    for term_num in [1, 2] {
+        let mut node = candidate_in_term(1);
+        step(&mut node, 2, term_num, append(position(0, 0), vec![], 0));
+        assert_eq!((node.role(), node.term()), (Role::Follower, term(term_num)));
     }
 }
 
@@ -183,8 +186,9 @@ fn ticks_to_campaign(node: &mut RawNode) -> u32 {
     loop {
         node.advance_ticks(1);
         ticks += 1;
-        let asks = |message: &types::raft::Message| message.body.kind() == MessageKind::RequestVote;
-        if drain(node).iter().any(asks) {
+        let is_vote_request =
+            |message: &types::raft::Message| message.body.kind() == MessageKind::RequestVote;
+        if drain(node).iter().any(is_vote_request) {
             return ticks;
         }
     }
@@ -202,8 +206,8 @@ fn make_candidate(node: &mut RawNode) {
     assert_eq!(node.role(), Role::Candidate);
 }
 
-fn takes_every_timeout(make: impl Fn(&mut RawNode)) {
-    let mut node = candidate_of(1);
+fn assert_all_timeouts_occur(make: impl Fn(&mut RawNode)) {
+    let mut node = candidate_in_term(1);
     let mut seen = [false; 20];
     for _ in 0..ROUNDS / 2 {
         make(&mut node);
@@ -217,17 +221,17 @@ fn takes_every_timeout(make: impl Fn(&mut RawNode)) {
 
 #[test]
 fn follower_election_timeout_randomized_covers_range() {
-    takes_every_timeout(make_follower);
+    assert_all_timeouts_occur(make_follower);
 }
 
 #[test]
 fn candidate_election_timeout_randomized_covers_range() {
-    takes_every_timeout(make_candidate);
+    assert_all_timeouts_occur(make_candidate);
 }
 
 /// Counts the rounds in which at least two of five peers are the first to time out, in the same
 /// tick.
-fn conflicts(make: impl Fn(&mut RawNode)) -> u64 {
+fn count_conflicts(make: impl Fn(&mut RawNode)) -> u64 {
     let mut nodes: Vec<RawNode> = (1..=5)
         .map(|id| start(config(id, 5), Restored::default()))
         .collect();
@@ -258,13 +262,13 @@ fn reset_follower(node: &mut RawNode) {
 
 #[test]
 fn followers_election_timeout_nonconflict_in_most_rounds() {
-    let conflicts = conflicts(reset_follower);
+    let conflicts = count_conflicts(reset_follower);
     assert!(conflicts * 10 <= ROUNDS * 3, "{conflicts} of {ROUNDS}");
 }
 
 #[test]
 fn candidates_election_timeout_nonconflict_in_most_rounds() {
-    let conflicts = conflicts(make_candidate);
+    let conflicts = count_conflicts(make_candidate);
     assert!(conflicts * 10 <= ROUNDS * 3, "{conflicts} of {ROUNDS}");
 }
 
@@ -279,7 +283,7 @@ fn leader_election_requires_majority() {
     ] {
         let mut network = Network::new(count);
         for id in 2..2 + black_holes {
-            network.silence(id);
+            network.remove_peer(id);
         }
         network.campaign(1);
         let node = network.node(1);
@@ -302,7 +306,7 @@ fn leader_cycle_elects_each_peer() {
 
 #[test]
 fn vote_from_any_state_in_higher_term() {
-    for mut node in [follower_of(1), candidate_of(1), leader_of(1)] {
+    for mut node in [follower_in_term(1), candidate_in_term(1), leader_in_term(1)] {
         step(&mut node, 2, 2, request_vote(position(42, 2)));
         assert_eq!((node.role(), node.term()), (Role::Follower, term(2)));
         assert_eq!(node.hard_state().vote, Some(peer(2)));
@@ -319,7 +323,7 @@ fn single_node_candidate_becomes_leader() {
 
 /// Returns a healed network in which peer 1 leads term 3, and peer 3 became a candidate in an older
 /// term while partitioned.
-fn with_a_candidate_of_an_older_term() -> Network {
+fn network_with_stale_candidate() -> Network {
     let mut network = Network::new(3);
     network.campaign(1);
     network.isolate(3);
@@ -334,7 +338,7 @@ fn with_a_candidate_of_an_older_term() -> Network {
     network
 }
 
-fn is_follower_of_1(network: &Network) {
+fn assert_3_follows_1(network: &Network) {
     let (leader, candidate) = (network.node(1), network.node(3));
     assert_eq!((leader.role(), leader.term()), (Role::Leader, term(3)));
     assert_eq!(candidate.role(), Role::Follower);
@@ -344,22 +348,22 @@ fn is_follower_of_1(network: &Network) {
 
 #[test]
 fn candidate_reset_term_msg_heartbeat_adopts_term() {
-    let mut network = with_a_candidate_of_an_older_term();
+    let mut network = network_with_stale_candidate();
     network.inject(1, 3, 3, heartbeat(0));
-    is_follower_of_1(&network);
+    assert_3_follows_1(&network);
 }
 
 #[test]
 fn candidate_reset_term_msg_append_adopts_term() {
-    let mut network = with_a_candidate_of_an_older_term();
+    let mut network = network_with_stale_candidate();
     network.inject(1, 3, 3, append(position(0, 0), vec![], 0));
-    is_follower_of_1(&network);
+    assert_3_follows_1(&network);
 }
 
 #[test]
 fn disruptive_follower_deposes_leader() {
     let starts = (1..=3).map(|id| (config(id, 3), restored_with(hard_state(1, 0, 0), &[])));
-    let mut network = Network::of(starts.collect());
+    let mut network = Network::from_starts(starts.collect());
     network.campaign(1);
     // The vote requests are dropped, so the leader sees the higher term only in the response to its
     // heartbeat.
@@ -382,10 +386,10 @@ fn disruptive_follower_deposes_leader() {
 #[test]
 fn recv_msg_beat_only_on_leader() {
     for (mut node, sent) in [
-        (leader_of(2), 2),
+        (leader_in_term(2), 2),
         // A follower or candidate sends nothing after one tick.
-        (candidate_of(2), 0),
-        (follower_of(2), 0),
+        (candidate_in_term(2), 0),
+        (follower_in_term(2), 0),
     ] {
         node.advance_ticks(1);
         let messages = drain(&mut node);
@@ -409,7 +413,7 @@ fn campaign_while_leader_is_ignored() {
 #[test]
 fn split_vote_resolves_in_next_campaign() {
     let starts = (1..=3).map(|id| (config(id, 3), restored_with(hard_state(1, 0, 0), &[])));
-    let mut network = Network::of(starts.collect());
+    let mut network = Network::from_starts(starts.collect());
     network.campaign(1);
     network.isolate(1);
     network.campaign_together(&[2, 3]);

@@ -5,25 +5,25 @@ use types::raft::{Entry, EntryKind, LogPosition, Message, Role};
 
 use crate::harness::{
     acknowledge, append, drain, elect, elect_and_commit, entry, hard_state, heartbeat, index,
-    log_of, log_terms, lone, matched, message, no_op, peer, position, rejected, request_vote,
-    restored, restored_with, step, take, term, vote,
+    log_entries, log_terms, matched, message, new_node, no_op, peer, position, rejected,
+    request_vote, restored, restored_with, step, take, term, vote,
 };
 
-/// A follower in term `of` with entries of these terms.
-fn follower(of: u64, commit: u64, terms: &[u64]) -> RawNode {
-    lone(1, 3, restored_with(hard_state(of, 0, commit), terms))
+/// A follower in term `term_num` with entries of these terms.
+fn follower(term_num: u64, commit: u64, terms: &[u64]) -> RawNode {
+    new_node(1, 3, restored_with(hard_state(term_num, 0, commit), terms))
 }
 
 /// Returns the leader of a new group, with its no-op entry committed on all followers.
 fn settled_leader(count: u64) -> RawNode {
-    let mut node = lone(1, count, Restored::default());
+    let mut node = new_node(1, count, Restored::default());
     let others: Vec<u64> = (2..=count).collect();
     elect_and_commit(&mut node, &others);
     assert_eq!(node.commit(), node.log().last_index());
     node
 }
 
-fn data(entry: &Entry) -> (u64, u64, EntryKind) {
+fn summarize(entry: &Entry) -> (u64, u64, EntryKind) {
     (entry.index.get(), entry.term.get(), entry.kind)
 }
 
@@ -31,7 +31,7 @@ fn data(entry: &Entry) -> (u64, u64, EntryKind) {
 fn leader_start_replication_sends_appends() {
     let mut node = settled_leader(3);
     let li = node.log().last_index().get();
-    node.propose("some data".into()).expect("a leader");
+    node.propose("some data".into()).expect("propose failed");
     assert_eq!(node.log().last_index(), index(li + 1));
     let taken = take(&mut node);
     assert_eq!(node.commit(), index(li));
@@ -48,7 +48,7 @@ fn leader_start_replication_sends_appends() {
 fn leader_commit_entry_applies_and_broadcasts() {
     let mut node = settled_leader(3);
     let li = node.log().last_index().get();
-    node.propose("some data".into()).expect("a leader");
+    node.propose("some data".into()).expect("propose failed");
     drain(&mut node);
     acknowledge(&mut node, &[2, 3]);
     let taken = take(&mut node);
@@ -77,7 +77,7 @@ fn leader_acknowledge_commit_requires_majority() {
     ] {
         let mut node = settled_leader(count);
         let li = node.log().last_index();
-        node.propose("some data".into()).expect("a leader");
+        node.propose("some data".into()).expect("propose failed");
         // The leader counts itself once the entry is on its disk.
         drain(&mut node);
         acknowledge(&mut node, acknowledging);
@@ -95,7 +95,7 @@ fn leader_commit_preceding_entries_with_own_entry() {
         let mut node = follower(2, 0, terms);
         elect(&mut node, &[2]);
         assert_eq!(node.term(), term(3));
-        node.propose("some data".into()).expect("a leader");
+        node.propose("some data".into()).expect("propose failed");
         drain(&mut node);
         // In the course, followers accept all entries.
         acknowledge(&mut node, &[2, 3]);
@@ -125,7 +125,7 @@ fn follower_commit_entry_up_to_leader_commit() {
         step(&mut node, 2, 1, body);
         let committed = take(&mut node).committed;
         assert_eq!(node.commit(), index(commit));
-        let count = usize::try_from(commit).expect("a few");
+        let count = usize::try_from(commit).expect("out of range");
         assert_eq!(committed, entries[..count]);
     }
 }
@@ -139,8 +139,8 @@ fn follower_check_msg_append_requires_matching_prev() {
         drain(&mut node)
     };
     for accepted in [position(0, 0), position(1, 1), position(2, 2)] {
-        let answer = matched(accepted.index.get());
-        assert_eq!(check(accepted), [message(1, 2, 2, answer)]);
+        let response = matched(accepted.index.get());
+        assert_eq!(check(accepted), [message(1, 2, 2, response)]);
     }
     // The hint is the last local entry whose term does not exceed that of the rejected `prev`.
     let conflict = rejected(2, position(1, 1));
@@ -153,7 +153,9 @@ fn follower_check_msg_append_requires_matching_prev() {
 fn follower_append_entries_replaces_only_conflicts() {
     // The course sends entries from terms 3 and 4 in a message of term 2. No leader can do that,
     // and the peer would reject it (`StepError::BrokenEntries`), so this message has term 4.
-    let row = |at: u64, of: u64| crate::harness::command(at, of, &format!("new {of}.{at}"));
+    let row = |at: u64, term_num: u64| {
+        crate::harness::command(at, term_num, &format!("new {term_num}.{at}"))
+    };
     for (prev, sent, terms, unstable) in [
         (position(2, 2), vec![row(3, 3)], &[1, 2, 3][..], 1),
         (position(1, 1), vec![row(2, 3), row(3, 4)], &[1, 3, 4], 2),
@@ -170,10 +172,15 @@ fn follower_append_entries_replaces_only_conflicts() {
 
 #[test]
 fn vote_request_carries_last_log_position() {
-    for (terms, of) in [(&[1][..], 2), (&[1, 2], 3)] {
-        let mut node = lone(1, 3, Restored::default());
+    for (terms, term_num) in [(&[1][..], 2), (&[1, 2], 3)] {
+        let mut node = new_node(1, 3, Restored::default());
         let entries = crate::harness::entries(terms);
-        step(&mut node, 2, of - 1, append(position(0, 0), entries, 0));
+        step(
+            &mut node,
+            2,
+            term_num - 1,
+            append(position(0, 0), entries, 0),
+        );
         drain(&mut node);
         let mut sent = Vec::new();
         for _ in 0..19 {
@@ -184,8 +191,8 @@ fn vote_request_carries_last_log_position() {
         assert_eq!(
             sent,
             [
-                message(1, 2, of, request_vote(last)),
-                message(1, 3, of, request_vote(last)),
+                message(1, 2, term_num, request_vote(last)),
+                message(1, 3, term_num, request_vote(last)),
             ],
         );
     }
@@ -193,7 +200,7 @@ fn vote_request_carries_last_log_position() {
 
 #[test]
 fn voter_rejects_outdated_log() {
-    for (own, of, at, granted) in [
+    for (own, term_num, at, granted) in [
         // With the same last term, the longer log wins.
         (&[1][..], 1, 1, true),
         (&[1], 1, 2, true),
@@ -207,12 +214,12 @@ fn voter_rejects_outdated_log() {
         (&[2], 1, 2, false),
         (&[2, 2], 1, 1, false),
     ] {
-        let mut node = lone(1, 2, restored(own));
-        step(&mut node, 2, 3, request_vote(position(at, of)));
+        let mut node = new_node(1, 2, restored(own));
+        step(&mut node, 2, 3, request_vote(position(at, term_num)));
         assert_eq!(
             drain(&mut node),
             [message(1, 2, 3, vote(granted))],
-            "{own:?} asked for {at} of {of}"
+            "own log {own:?}, candidate at {at}@{term_num}"
         );
     }
 }
@@ -220,19 +227,19 @@ fn voter_rejects_outdated_log() {
 #[test]
 fn leader_only_commits_log_from_current_term_by_counting() {
     for (acknowledged, commit) in [(1, 0), (2, 0), (3, 3)] {
-        let mut node = lone(1, 2, restored(&[1, 2]));
+        let mut node = new_node(1, 2, restored(&[1, 2]));
         elect(&mut node, &[2]);
         assert_eq!(node.term(), term(3));
-        node.propose("some data".into()).expect("a leader");
+        node.propose("some data".into()).expect("propose failed");
         drain(&mut node);
         step(&mut node, 2, 3, matched(acknowledged));
-        assert_eq!(node.commit(), index(commit), "2 holds {acknowledged}");
+        assert_eq!(node.commit(), index(commit), "peer 2 acked {acknowledged}");
     }
 }
 
 #[test]
 fn progress_leader_matches_persisted_index() {
-    let mut node = lone(1, 2, Restored::default());
+    let mut node = new_node(1, 2, Restored::default());
     elect(&mut node, &[2]);
     for i in 0..5 {
         // The course counts the leader's whole log. Here only entries on disk count, so the match
@@ -241,7 +248,7 @@ fn progress_leader_matches_persisted_index() {
         assert_eq!(node.log().last_index(), index(i + 1));
         drain(&mut node);
         assert_eq!(node.log().persisted(), index(i + 1));
-        node.propose("some data".into()).expect("a leader");
+        node.propose("some data".into()).expect("propose failed");
     }
 }
 
@@ -253,8 +260,8 @@ fn handle_msg_append_rejects_mismatch() {
     ] {
         let mut node = follower(2, 0, &[1, 2]);
         step(&mut node, 2, 3, append(prev, vec![], 3));
-        let answer = rejected(prev.index.get(), hint);
-        assert_eq!(drain(&mut node), [message(1, 2, 3, answer)]);
+        let response = rejected(prev.index.get(), hint);
+        assert_eq!(drain(&mut node), [message(1, 2, 3, response)]);
         assert_eq!(log_terms(&node), [1, 2]);
         assert_eq!(node.commit(), index(0));
     }
@@ -291,22 +298,22 @@ fn handle_msg_append_resolves_conflicts_and_commits() {
 }
 
 /// Delivers a vote request from peer 2 for the current term, and returns the response.
-fn answer_to_vote(node: &mut RawNode, last: LogPosition) -> Vec<Message> {
-    let of = node.term().get();
-    step(node, 2, of, request_vote(last));
+fn vote_response(node: &mut RawNode, last: LogPosition) -> Vec<Message> {
+    let term_num = node.term().get();
+    step(node, 2, term_num, request_vote(last));
     drain(node)
 }
 
 #[test]
 fn recv_msg_request_vote_requires_up_to_date_log() {
     for at in 0..=3 {
-        for of in 0..=3 {
-            let mut node = lone(1, 3, restored_with(hard_state(3, 0, 0), &[2, 2]));
-            let granted = of == 3 || of == 2 && at >= 2;
+        for term_num in 0..=3 {
+            let mut node = new_node(1, 3, restored_with(hard_state(3, 0, 0), &[2, 2]));
+            let granted = term_num == 3 || term_num == 2 && at >= 2;
             assert_eq!(
-                answer_to_vote(&mut node, position(at, of)),
+                vote_response(&mut node, position(at, term_num)),
                 [message(1, 2, 3, vote(granted))],
-                "{at} of {of}"
+                "{at}@{term_num}"
             );
         }
     }
@@ -315,33 +322,33 @@ fn recv_msg_request_vote_requires_up_to_date_log() {
 #[test]
 fn recv_msg_request_vote_grants_only_same_candidate() {
     for (voted, granted) in [(2, true), (3, false)] {
-        let mut node = lone(1, 3, restored_with(hard_state(3, voted, 0), &[2, 2]));
-        let answer = answer_to_vote(&mut node, position(3, 2));
-        assert_eq!(answer, [message(1, 2, 3, vote(granted))]);
+        let mut node = new_node(1, 3, restored_with(hard_state(3, voted, 0), &[2, 2]));
+        let response = vote_response(&mut node, position(3, 2));
+        assert_eq!(response, [message(1, 2, 3, vote(granted))]);
     }
 }
 
 #[test]
 fn recv_msg_request_vote_rejected_by_candidate_and_leader() {
-    let start = || lone(1, 3, restored_with(hard_state(2, 0, 0), &[2, 2]));
+    let start = || new_node(1, 3, restored_with(hard_state(2, 0, 0), &[2, 2]));
     let mut candidate = start();
     candidate.campaign();
     let mut leader = start();
     elect(&mut leader, &[3]);
     for (mut node, role) in [(candidate, Role::Candidate), (leader, Role::Leader)] {
         drain(&mut node);
-        let answer = answer_to_vote(&mut node, position(3, 3));
-        assert_eq!(answer, [message(1, 2, 3, vote(false))]);
+        let response = vote_response(&mut node, position(3, 3));
+        assert_eq!(response, [message(1, 2, 3, vote(false))]);
         assert_eq!(node.role(), role);
     }
 }
 
 #[test]
 fn all_server_stepdown_on_higher_term() {
-    let follower = || lone(1, 3, restored_with(hard_state(1, 0, 0), &[]));
-    let mut candidate = lone(1, 3, Restored::default());
+    let follower = || new_node(1, 3, restored_with(hard_state(1, 0, 0), &[]));
+    let mut candidate = new_node(1, 3, Restored::default());
     candidate.campaign();
-    let mut leader = lone(1, 3, Restored::default());
+    let mut leader = new_node(1, 3, Restored::default());
     elect(&mut leader, &[2]);
     for (node, length) in [(follower(), 0), (candidate, 0), (leader, 1)] {
         for (body, known) in [
@@ -353,19 +360,19 @@ fn all_server_stepdown_on_higher_term() {
             step(&mut node, 2, 3, body);
             assert_eq!((node.role(), node.term()), (Role::Follower, term(3)));
             assert_eq!(node.leader(), known);
-            assert_eq!(log_of(&node).len(), length);
+            assert_eq!(log_entries(&node).len(), length);
         }
     }
 }
 
 #[test]
 fn leader_increase_next_after_ack() {
-    let mut node = lone(1, 2, restored(&[1, 1, 1]));
+    let mut node = new_node(1, 2, restored(&[1, 1, 1]));
     elect(&mut node, &[2]);
-    node.propose("some data".into()).expect("a leader");
+    node.propose("some data".into()).expect("propose failed");
     drain(&mut node);
     // The log has the three old entries, the leader's no-op and the proposal.
-    let kinds: Vec<_> = log_of(&node).iter().map(data).collect();
+    let kinds: Vec<_> = log_entries(&node).iter().map(summarize).collect();
     assert_eq!(
         kinds[3..],
         [(4, 2, EntryKind::NoOp), (5, 2, EntryKind::Normal)]

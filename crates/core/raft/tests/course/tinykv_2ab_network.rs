@@ -24,7 +24,7 @@ fn leader_sync_follower_log_converges() {
         ];
         // There is no peer 3, so the test injects its vote. Peer 2 may reject the candidate,
         // because its own log can be newer.
-        let mut network = Network::of(starts);
+        let mut network = Network::from_starts(starts);
         network.campaign(1);
         network.inject(3, 1, 9, vote(true));
         network.propose(1, "some data");
@@ -41,7 +41,7 @@ fn leader_sync_follower_log_converges() {
 #[test]
 fn leader_election_overwrite_newer_logs_if_uncommitted() {
     let voted_for_3 = || restored_with(hard_state(2, 3, 0), &[]);
-    let mut network = Network::of(vec![
+    let mut network = Network::from_starts(vec![
         (config(1, 5), restored_with(hard_state(1, 0, 0), &[1])),
         (config(2, 5), restored_with(hard_state(1, 0, 0), &[1])),
         (config(3, 5), restored_with(hard_state(2, 3, 0), &[2])),
@@ -188,7 +188,7 @@ fn proposal_requires_majority() {
     ] {
         let mut network = Network::new(count);
         for id in 2..2 + black_holes {
-            network.silence(id);
+            network.remove_peer(id);
         }
         network.campaign(1);
         let proposed = network.node_mut(1).propose("some data".into());

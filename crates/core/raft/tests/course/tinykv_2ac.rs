@@ -3,26 +3,26 @@
 use raft::Restored;
 
 use crate::harness::{
-    command, drain, entries, hard_state, index, lone, no_op, only_to_apply, restored_with,
+    apply_only_ready, command, drain, entries, hard_state, index, new_node, no_op, restored_with,
 };
 
 #[test]
 fn raw_node_start_persists_then_applies() {
-    let mut node = lone(1, 1, Restored::default());
+    let mut node = new_node(1, 1, Restored::default());
     node.campaign();
     drain(&mut node);
     assert_eq!(node.log().entry(index(1)), Some(&no_op(1, 1)));
     assert!(!node.has_ready());
-    node.propose("foo".into()).expect("a leader");
+    node.propose("foo".into()).expect("propose failed");
     let proposed = command(2, 1, "foo");
-    let first = node.ready().expect("an entry to write");
+    let first = node.ready().expect("no Ready");
     assert_eq!(first.entries, std::slice::from_ref(&proposed));
     // In the course, one Ready has the entry in both lists. Here an entry is applied only after it
     // is persisted locally.
     assert_eq!(first.committed, []);
     assert!(!node.has_ready());
     node.persisted(first.number);
-    let second = node.ready().expect("an entry to apply");
+    let second = node.ready().expect("no Ready");
     assert_eq!(second.committed, [proposed]);
     assert_eq!(second.entries, []);
     node.persisted(second.number);
@@ -32,9 +32,9 @@ fn raw_node_start_persists_then_applies() {
 
 #[test]
 fn raw_node_restart_returns_unapplied_entries() {
-    let mut node = lone(1, 1, restored_with(hard_state(1, 0, 1), &[1, 1]));
-    let ready = node.ready().expect("an entry to apply");
-    assert_eq!(ready, only_to_apply(entries(&[1])));
+    let mut node = new_node(1, 1, restored_with(hard_state(1, 0, 1), &[1, 1]));
+    let ready = node.ready().expect("no Ready");
+    assert_eq!(ready, apply_only_ready(entries(&[1])));
     assert!(!ready.must_persist());
     node.persisted(ready.number);
     node.applied(index(1));

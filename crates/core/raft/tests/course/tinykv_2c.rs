@@ -5,14 +5,14 @@ use raft::{RawNode, Restored};
 use types::raft::{ConfState, Role};
 
 use crate::harness::{
-    Network, config, drain, elect, elect_and_commit, entry, hard_state, index, lone, matched,
-    message, only_to_apply, peer, peers, position, rejected, restored_snapshot, restored_with,
+    Network, apply_only_ready, config, drain, elect, elect_and_commit, entry, hard_state, index,
+    matched, message, new_node, peer, peers, position, rejected, restored_snapshot, restored_with,
     snapshot, snapshot_body, start, step, take, term, vote,
 };
 
 #[test]
 fn restore_snapshot_replaces_log_and_membership() {
-    let mut node = lone(1, 2, Restored::default());
+    let mut node = new_node(1, 2, Restored::default());
     step(
         &mut node,
         2,
@@ -26,27 +26,27 @@ fn restore_snapshot_replaces_log_and_membership() {
     // In the course, a received snapshot is applied at once. Here the host must report it as
     // applied.
     assert_eq!(node.applied_index(), index(0));
-    let answer = message(1, 2, 11, matched(11));
-    assert_eq!(drain(&mut node), [answer]);
+    let response = message(1, 2, 11, matched(11));
+    assert_eq!(drain(&mut node), [response]);
     assert_eq!(node.applied_index(), index(11));
 }
 
 #[test]
 fn restore_ignore_snapshot_below_commit_index() {
-    let mut node = lone(1, 2, restored_with(hard_state(1, 0, 3), &[1, 1, 1]));
+    let mut node = new_node(1, 2, restored_with(hard_state(1, 0, 3), &[1, 1, 1]));
     drain(&mut node);
     step(&mut node, 2, 1, snapshot_body(position(1, 1), &[1, 2]));
     assert_eq!(node.commit(), index(3));
     assert_eq!(node.log().last_index(), index(3));
-    let ready = node.ready().expect("an answer");
+    let ready = node.ready().expect("no Ready");
     assert_eq!(ready.snapshot, None);
     assert_eq!(ready.messages, [message(1, 2, 1, matched(3))]);
 }
 
 /// Returns leader 1 of a two-peer group. Its log starts after a snapshot at index 11, and peer 2
 /// has reported an empty log.
-fn leader_behind_a_snapshot() -> RawNode {
-    let mut node = lone(1, 2, restored_snapshot(position(11, 11), &[1, 2]));
+fn leader_with_compacted_log() -> RawNode {
+    let mut node = new_node(1, 2, restored_snapshot(position(11, 11), &[1, 2]));
     elect(&mut node, &[2]);
     drain(&mut node);
     step(&mut node, 2, 12, rejected(11, position(0, 0)));
@@ -57,18 +57,18 @@ fn leader_behind_a_snapshot() -> RawNode {
 
 #[test]
 fn provide_snap_sends_one_snapshot() {
-    let mut node = leader_behind_a_snapshot();
-    node.propose("some data".into()).expect("a leader");
+    let mut node = leader_with_compacted_log();
+    node.propose("some data".into()).expect("propose failed");
     let taken = take(&mut node);
     // In the course, Raft reads the snapshot from its storage. Here it asks the host for one.
     assert_eq!(taken.messages, []);
     assert_eq!(taken.snapshots_wanted, [peer(2)]);
     let at_11 = snapshot(position(11, 11), &[1, 2]);
     node.send_snapshot(peer(2), at_11.clone())
-        .expect("it is wanted");
+        .expect("send failed");
     let body = snapshot_body(position(11, 11), &[1, 2]);
     assert_eq!(drain(&mut node), [message(1, 2, 12, body)]);
-    node.propose("more data".into()).expect("a leader");
+    node.propose("more data".into()).expect("propose failed");
     assert_eq!(drain(&mut node), []);
     let states: Vec<_> = node.progress().map(Progress::state).collect();
     let last = Some(index(11));
@@ -77,7 +77,7 @@ fn provide_snap_sends_one_snapshot() {
 
 #[test]
 fn restore_from_snap_msg_sets_leader() {
-    let mut node = lone(2, 2, Restored::default());
+    let mut node = new_node(2, 2, Restored::default());
     step(&mut node, 1, 2, snapshot_body(position(11, 1), &[1, 2]));
     assert_eq!(node.leader(), Some(peer(1)));
     assert_eq!((node.role(), node.term()), (Role::Follower, term(2)));
@@ -87,10 +87,13 @@ fn restore_from_snap_msg_sets_leader() {
 fn restore_from_snap_with_overlaping_peers_msg_sets_voters() {
     // The course restores the snapshot on peer 1, which is not in {2, 3, 4}. Here peer 1 would
     // reject it (`StepError::NotInSnapshot`), so this test uses peer 3.
-    let mut node = lone(3, 3, Restored::default());
+    let mut node = new_node(3, 3, Restored::default());
     step(&mut node, 2, 2, snapshot_body(position(11, 1), &[2, 3, 4]));
-    assert_eq!(*node.conf_state(), ConfState::of_voters(peers(&[2, 3, 4])));
-    let mut outside = lone(1, 3, Restored::default());
+    assert_eq!(
+        *node.conf_state(),
+        ConfState::from_voters(peers(&[2, 3, 4]))
+    );
+    let mut outside = new_node(1, 3, Restored::default());
     let for_others = message(2, 1, 2, snapshot_body(position(11, 1), &[2, 3, 4]));
     assert!(outside.step(for_others).is_err());
     assert_eq!(outside.voters(), peers(&[1, 2, 3]));
@@ -113,7 +116,7 @@ fn slow_node_restore_catches_up_by_snapshot() {
     assert_eq!(network.node(3).commit(), network.node(1).commit());
     assert_eq!(network.node(3).commit(), index(104));
     let truncated = network.node(3).log().truncated();
-    assert_eq!(truncated, position(102, 1), "it came by a snapshot");
+    assert_eq!(truncated, position(102, 1), "expected a snapshot");
 }
 
 #[test]
@@ -122,8 +125,8 @@ fn raw_node_restart_from_snapshot_returns_later_entries() {
     restored.entries = vec![entry(3, 1)];
     restored.hard_state = hard_state(1, 0, 3);
     let mut node = start(config(1, 1), restored);
-    let ready = node.ready().expect("an entry to apply");
-    assert_eq!(ready, only_to_apply(vec![entry(3, 1)]));
+    let ready = node.ready().expect("no Ready");
+    assert_eq!(ready, apply_only_ready(vec![entry(3, 1)]));
     node.applied(index(3));
     assert!(!node.has_ready());
     assert_eq!(node.voters(), peers(&[1, 2]));
@@ -131,12 +134,12 @@ fn raw_node_restart_from_snapshot_returns_later_entries() {
 
 #[test]
 fn provide_snap_resumes_appends_after_ack() {
-    let mut node = lone(1, 3, restored_snapshot(position(11, 11), &[1, 2, 3]));
+    let mut node = new_node(1, 3, restored_snapshot(position(11, 11), &[1, 2, 3]));
     elect_and_commit(&mut node, &[3]);
     step(&mut node, 2, 12, rejected(11, position(0, 0)));
     drain(&mut node);
     node.send_snapshot(peer(2), snapshot(position(11, 11), &[1, 2, 3]))
-        .expect("it is wanted");
+        .expect("send failed");
     drain(&mut node);
     step(&mut node, 2, 12, matched(11));
     let sent = drain(&mut node);

@@ -5,14 +5,14 @@ use types::codec;
 use types::raft::{ConfChange, Entry, EntryKind, MessageBody, Role};
 
 use crate::harness::{
-    Network, acknowledge, add, config, drain, elect, entry, heartbeat_response, index, log_of,
-    lone, matched, message, peer, peers, position, remove, restored_with, start, step, take, term,
-    vote,
+    Network, acknowledge, add, config, drain, elect, entry, heartbeat_response, index, log_entries,
+    matched, message, new_node, peer, peers, position, remove, restored_with, start, step, take,
+    term, vote,
 };
 
-fn change_entry(at: u64, of: u64, change: &ConfChange) -> Entry {
+fn change_entry(at: u64, term_num: u64, change: &ConfChange) -> Entry {
     Entry {
-        term: term(of),
+        term: term(term_num),
         index: index(at),
         kind: EntryKind::ConfChange,
         data: codec::encode(change).into(),
@@ -21,44 +21,45 @@ fn change_entry(at: u64, of: u64, change: &ConfChange) -> Entry {
 
 #[test]
 fn raw_node_propose_and_conf_change_appends_both() {
-    let mut node = lone(1, 1, Restored::default());
+    let mut node = new_node(1, 1, Restored::default());
     node.campaign();
     // The peer's own vote counts only once it is persisted. The test does not report the no-op
     // entry as applied.
-    let ready = node.ready().expect("a vote to write");
+    let ready = node.ready().expect("no Ready");
     node.persisted(ready.number);
     assert_eq!(node.leader(), Some(peer(1)));
-    let named = ConfChange {
+    let with_context = ConfChange {
         context: "its store".into(),
         ..add(1)
     };
-    node.propose("some data".into()).expect("a leader");
-    node.propose_conf_change(&named).expect("none is pending");
-    let log = log_of(&node);
+    node.propose("some data".into()).expect("propose failed");
+    node.propose_conf_change(&with_context)
+        .expect("propose failed");
+    let log = log_entries(&node);
     assert_eq!(
         log[log.len() - 2..],
         [
             crate::harness::command(2, 1, "some data"),
-            change_entry(3, 1, &named)
+            change_entry(3, 1, &with_context)
         ],
     );
-    assert_eq!(raft::conf_change_of(&log[2]), Some(named));
+    assert_eq!(raft::decode_conf_change(&log[2]), Some(with_context));
 }
 
 #[test]
 fn raw_node_propose_add_duplicate_node_appends_each_change() {
-    let mut node = lone(1, 1, Restored::default());
+    let mut node = new_node(1, 1, Restored::default());
     elect(&mut node, &[]);
     drain(&mut node);
     let changes = [add(1), add(1), add(2)];
     for change in &changes {
-        node.propose_conf_change(change).expect("none is pending");
-        let refused = node.propose_conf_change(change);
+        node.propose_conf_change(change).expect("propose failed");
+        let result = node.propose_conf_change(change);
         let at = node.log().last_index();
-        assert_eq!(refused, Err(ProposeError::ChangePending { index: at }));
+        assert_eq!(result, Err(ProposeError::ChangePending { index: at }));
         take(&mut node);
     }
-    let log = log_of(&node);
+    let log = log_entries(&node);
     let expected: Vec<_> = (2..)
         .zip(&changes)
         .map(|(at, change)| change_entry(at, 1, change))
@@ -69,17 +70,17 @@ fn raw_node_propose_add_duplicate_node_appends_each_change() {
 
 #[test]
 fn add_node_adds_voter() {
-    let mut node = lone(1, 1, Restored::default());
-    node.apply_conf_change(&add(2)).expect("it can follow");
+    let mut node = new_node(1, 1, Restored::default());
+    node.apply_conf_change(&add(2)).expect("apply failed");
     assert_eq!(node.voters(), peers(&[1, 2]));
 }
 
 #[test]
 fn remove_node_including_last_voter() {
-    let mut node = lone(1, 2, Restored::default());
-    node.apply_conf_change(&remove(2)).expect("it can follow");
+    let mut node = new_node(1, 2, Restored::default());
+    node.apply_conf_change(&remove(2)).expect("apply failed");
     assert_eq!(node.voters(), peers(&[1]));
-    node.apply_conf_change(&remove(1)).expect("it can follow");
+    node.apply_conf_change(&remove(1)).expect("apply failed");
     assert_eq!(node.voters(), []);
     node.campaign();
     assert_eq!(node.role(), Role::Follower);
@@ -87,27 +88,28 @@ fn remove_node_including_last_voter() {
 
 #[test]
 fn commit_after_remove_node_uses_smaller_quorum() {
-    let mut node = lone(1, 2, Restored::default());
+    let mut node = new_node(1, 2, Restored::default());
     elect(&mut node, &[2]);
     drain(&mut node);
-    node.propose_conf_change(&remove(2)).expect("a leader");
+    node.propose_conf_change(&remove(2))
+        .expect("propose failed");
     drain(&mut node);
     let ready = node.ready();
-    assert_eq!(ready, None, "nothing commits without 2");
-    node.propose("hello".into()).expect("a leader");
+    assert_eq!(ready, None, "commit needs peer 2");
+    node.propose("hello".into()).expect("propose failed");
     step(&mut node, 2, 1, matched(2));
-    let ready = node.ready().expect("the change to apply");
+    let ready = node.ready().expect("no Ready");
     node.persisted(ready.number);
     let kinds: Vec<_> = ready.committed.iter().map(|entry| entry.kind).collect();
     assert_eq!(kinds, [EntryKind::NoOp, EntryKind::ConfChange]);
-    node.apply_conf_change(&remove(2)).expect("it can follow");
+    node.apply_conf_change(&remove(2)).expect("apply failed");
     node.applied(index(2));
     let committed = take(&mut node).committed;
     assert_eq!(committed, [crate::harness::command(3, 1, "hello")]);
 }
 
 /// Checks that all peers agree on the leader.
-fn leads(network: &Network, leader: u64) {
+fn assert_leader(network: &Network, leader: u64) {
     for member in network.members.values() {
         let id = member.node.id();
         let is_leader = member.node.role() == Role::Leader;
@@ -116,53 +118,56 @@ fn leads(network: &Network, leader: u64) {
     }
 }
 
-fn led_by_1(count: u64) -> Network {
+fn network_led_by_1(count: u64) -> Network {
     let mut network = Network::new(count);
     network.campaign(1);
-    leads(&network, 1);
+    assert_leader(&network, 1);
     network
 }
 
 #[test]
 fn leader_transfer_to_up_to_date_node_and_back() {
-    let mut network = led_by_1(3);
+    let mut network = network_led_by_1(3);
     network.transfer(1, 2);
-    leads(&network, 2);
+    assert_leader(&network, 2);
     // The course sends this proposal to peer 1, which drops it because it is no longer leader.
     let to_1 = network.node_mut(1).propose("some data".into());
     let leader = Some(peer(2));
     assert_eq!(to_1, Err(ProposeError::NotLeader { leader }));
     network.propose(2, "some data");
     network.transfer(2, 1);
-    leads(&network, 1);
+    assert_leader(&network, 1);
 }
 
 #[test]
 fn leader_transfer_to_up_to_date_node_from_follower_forwards() {
-    let mut network = led_by_1(3);
+    let mut network = network_led_by_1(3);
     network.transfer(2, 2);
-    leads(&network, 2);
+    assert_leader(&network, 2);
     network.propose(2, "some data");
     network.transfer(1, 1);
-    leads(&network, 1);
+    assert_leader(&network, 1);
 }
 
 #[test]
 fn leader_transfer_to_slow_follower_waits_for_catch_up() {
-    let mut network = led_by_1(3);
+    let mut network = network_led_by_1(3);
     network.isolate(3);
     network.propose(1, "some data");
     network.heal();
-    let of_3 = network.node(1).progress().last();
-    assert_eq!(of_3.map(raft::progress::Progress::matched), Some(index(1)));
+    let progress = network.node(1).progress().last();
+    assert_eq!(
+        progress.map(raft::progress::Progress::matched),
+        Some(index(1))
+    );
     network.transfer(1, 3);
-    leads(&network, 3);
+    assert_leader(&network, 3);
     assert_eq!(network.applied(3), ["some data"]);
 }
 
 #[test]
 fn leader_transfer_after_snapshot_succeeds() {
-    let mut network = led_by_1(3);
+    let mut network = network_led_by_1(3);
     network.isolate(3);
     network.propose(1, "some data");
     network.compact(1);
@@ -170,32 +175,32 @@ fn leader_transfer_after_snapshot_succeeds() {
     network.transfer(1, 3);
     // Earlier appends to peer 3 were lost. Its heartbeat response makes the leader probe it.
     network.inject(3, 1, 1, heartbeat_response(1, 1, 0));
-    leads(&network, 3);
+    assert_leader(&network, 3);
     assert_eq!(network.node(3).log().truncated(), position(2, 1));
 }
 
 #[test]
 fn leader_transfer_to_self_is_ignored() {
-    let mut network = led_by_1(3);
+    let mut network = network_led_by_1(3);
     network.transfer(1, 1);
-    leads(&network, 1);
+    assert_leader(&network, 1);
     assert_eq!(network.node(1).transferee(), None);
 }
 
 #[test]
 fn leader_transfer_to_non_existing_node_is_rejected() {
-    let mut network = led_by_1(3);
-    let refused = network.node_mut(1).transfer_leader(peer(4));
-    assert_eq!(refused, Err(TransferError::NotAVoter { to: peer(4) }));
+    let mut network = network_led_by_1(3);
+    let result = network.node_mut(1).transfer_leader(peer(4));
+    assert_eq!(result, Err(TransferError::NotAVoter { to: peer(4) }));
     let transferee = peer(4);
     network.inject(2, 1, 1, MessageBody::TransferLeader { transferee });
-    leads(&network, 1);
+    assert_leader(&network, 1);
     assert_eq!(network.node(1).transferee(), None);
 }
 
 #[test]
 fn leader_transfer_receive_higher_term_vote_aborts() {
-    let mut network = led_by_1(3);
+    let mut network = network_led_by_1(3);
     network.isolate(3);
     network.transfer(1, 3);
     assert_eq!(network.node(1).transferee(), Some(peer(3)));
@@ -208,24 +213,24 @@ fn leader_transfer_receive_higher_term_vote_aborts() {
 
 #[test]
 fn leader_transfer_remove_node_rejects_removed_target() {
-    let mut network = led_by_1(3);
+    let mut network = network_led_by_1(3);
     network.change(1, &remove(3));
-    let refused = network.node_mut(1).transfer_leader(peer(3));
-    assert_eq!(refused, Err(TransferError::NotAVoter { to: peer(3) }));
+    let result = network.node_mut(1).transfer_leader(peer(3));
+    assert_eq!(result, Err(TransferError::NotAVoter { to: peer(3) }));
     assert_eq!(network.node(1).role(), Role::Leader);
     assert_eq!(network.node(1).transferee(), None);
 }
 
 #[test]
 fn leader_transfer_remove_node_aborts_transfer() {
-    let mut network = led_by_1(3);
+    let mut network = network_led_by_1(3);
     network.isolate(3);
     network.transfer(1, 3);
     // The leader accepts no new change during a transfer, but an earlier one may be applied now.
     network
         .node_mut(1)
         .apply_conf_change(&remove(3))
-        .expect("it can follow");
+        .expect("apply failed");
     assert_eq!(network.node(1).transferee(), None);
     network.propose(1, "some data");
     assert_eq!(network.node(2).commit(), index(2));
@@ -233,7 +238,7 @@ fn leader_transfer_remove_node_aborts_transfer() {
 
 #[test]
 fn leader_transfer_back_cancels_transfer() {
-    let mut network = led_by_1(3);
+    let mut network = network_led_by_1(3);
     network.isolate(3);
     network.transfer(1, 3);
     assert_eq!(network.node(1).transferee(), Some(peer(3)));
@@ -245,7 +250,7 @@ fn leader_transfer_back_cancels_transfer() {
 
 #[test]
 fn leader_transfer_second_transfer_to_another_node_wins() {
-    let mut network = led_by_1(3);
+    let mut network = network_led_by_1(3);
     network.isolate(3);
     network.transfer(1, 3);
     network.transfer(1, 2);
@@ -277,11 +282,11 @@ fn transfer_non_member_still_accepts_appends() {
     let body = crate::harness::append(position(0, 0), vec![entry(1, 1)], 0);
     step(&mut node, 2, 1, body);
     assert_eq!(drain(&mut node), [message(1, 2, 1, matched(1))]);
-    acknowledge_nothing(&mut node);
+    assert_acks_ignored(&mut node);
 }
 
 /// Checks that a non-leader ignores acknowledgments.
-fn acknowledge_nothing(node: &mut RawNode) {
+fn assert_acks_ignored(node: &mut RawNode) {
     acknowledge(node, &[2, 3]);
     assert_eq!(node.commit(), index(0));
 }

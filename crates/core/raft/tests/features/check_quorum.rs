@@ -5,12 +5,12 @@ use raft::{Config, RawNode, ReadError, Restored};
 use types::raft::{ConfState, MessageBody, MessageKind, Preset, ReadId, Role};
 
 use crate::harness::{
-    Network, config, config_as, drain, elect, elect_and_commit, hard_state, heartbeat,
-    heartbeat_response, message, peer, peers, position, request_vote, restored_with, start, step,
-    term, vote,
+    Network, config, drain, elect, elect_and_commit, hard_state, heartbeat, heartbeat_response,
+    message, peer, peers, position, preset_config, request_vote, restored_with, start, step, term,
+    vote,
 };
 
-const T: u32 = 10;
+const ELECTION_TICKS: u32 = 10;
 
 fn with_check_quorum(config: Config) -> Config {
     Config {
@@ -44,25 +44,25 @@ fn follower() -> RawNode {
 #[test]
 fn isolated_leader_steps_down_within_two_timeouts() {
     let mut node = leader();
-    for _ in 0..T {
+    for _ in 0..ELECTION_TICKS {
         assert_eq!(node.role(), Role::Leader);
         node.advance_ticks(1);
         drain(&mut node);
     }
     // In the first election timeout, all followers were active. In the second, none is.
-    for _ in 0..T {
+    for _ in 0..ELECTION_TICKS {
         assert_eq!(node.role(), Role::Leader);
         node.advance_ticks(1);
         drain(&mut node);
     }
     assert_eq!((node.role(), node.leader()), (Role::Follower, None));
-    assert_eq!(node.term(), term(1), "no term was made for it");
+    assert_eq!(node.term(), term(1), "the term must not change");
 }
 
 #[test]
 fn leader_with_active_majority_stays_leader() {
     let mut node = leader();
-    for _ in 0..5 * T {
+    for _ in 0..5 * ELECTION_TICKS {
         step(&mut node, 2, 1, heartbeat_response(1, 1, 0));
         node.advance_ticks(1);
         drain(&mut node);
@@ -72,16 +72,16 @@ fn leader_with_active_majority_stays_leader() {
 
 #[test]
 fn any_response_marks_follower_active() {
-    let words = [
+    let responses = [
         heartbeat_response(0, 0, 0),
         crate::harness::matched(1),
         crate::harness::rejected(9, position(1, 1)),
     ];
-    for word in words {
+    for response in responses {
         let mut node = leader();
-        node.advance_ticks(T);
-        step(&mut node, 3, 1, word);
-        node.advance_ticks(T);
+        node.advance_ticks(ELECTION_TICKS);
+        step(&mut node, 3, 1, response);
+        node.advance_ticks(ELECTION_TICKS);
         assert_eq!(node.role(), Role::Leader);
     }
 }
@@ -101,9 +101,9 @@ fn learner_does_not_count_for_check_quorum() {
         },
     );
     elect_and_commit(&mut node, &[2, 3]);
-    node.advance_ticks(T);
+    node.advance_ticks(ELECTION_TICKS);
     step(&mut node, 4, 1, heartbeat_response(0, 0, 0));
-    node.advance_ticks(T);
+    node.advance_ticks(ELECTION_TICKS);
     assert_eq!(node.role(), Role::Follower);
 }
 
@@ -114,7 +114,7 @@ fn joint_config_needs_both_majorities_active() {
         outgoing: peers(&[1, 4, 5]),
         ..ConfState::default()
     };
-    for (heard_of, role) in [
+    for (active, role) in [
         (&[2, 3][..], Role::Follower),
         (&[4, 5], Role::Follower),
         (&[2, 5], Role::Leader),
@@ -127,12 +127,12 @@ fn joint_config_needs_both_majorities_active() {
             },
         );
         elect(&mut node, &[2, 4]);
-        node.advance_ticks(T);
-        for &from in heard_of {
+        node.advance_ticks(ELECTION_TICKS);
+        for &from in active {
             step(&mut node, from, 1, heartbeat_response(0, 0, 0));
         }
-        node.advance_ticks(T);
-        assert_eq!(node.role(), role, "{heard_of:?}");
+        node.advance_ticks(ELECTION_TICKS);
+        assert_eq!(node.role(), role, "{active:?}");
     }
 }
 
@@ -141,19 +141,22 @@ fn partitioned_leader_steps_down_and_rejects_proposals() {
     let mut network = network(3);
     network.campaign(1);
     network.isolate(1);
-    for _ in 0..2 * T {
-        network.pass(1, 1);
+    for _ in 0..2 * ELECTION_TICKS {
+        network.tick(1, 1);
     }
     assert_eq!(network.node(1).role(), Role::Follower);
-    let refused = network.node_mut(1).propose("lost".into());
-    assert!(refused.is_err());
+    let result = network.node_mut(1).propose("lost".into());
+    assert!(result.is_err());
 }
 
 #[test]
 fn vote_request_is_ignored_while_leader_is_active() {
     let mut node = follower();
-    assert!(node.timer().timeout() > T, "it campaigns later than that");
-    for waited in 0..T {
+    assert!(
+        node.timer().timeout() > ELECTION_TICKS,
+        "timeout must exceed the minimum"
+    );
+    for waited in 0..ELECTION_TICKS {
         step(&mut node, 3, 7, request_vote(position(9, 6)));
         assert_eq!(drain(&mut node), [], "after {waited} ticks");
         assert_eq!((node.term(), node.leader()), (term(1), Some(peer(1))));
@@ -174,16 +177,16 @@ fn same_term_vote_is_rejected_while_leader_is_active() {
     ] {
         let mut node = follower();
         step(&mut node, 3, 1, body);
-        let answers = drain(&mut node);
-        let refused = matches!(
-            answers[..],
+        let responses = drain(&mut node);
+        let is_rejected = matches!(
+            responses[..],
             [types::raft::Message {
                 body: MessageBody::RequestVoteResponse { granted: false, .. }
                     | MessageBody::PreVoteResponse { granted: false, .. },
                 ..
             }]
         );
-        assert!(refused, "{answers:?}");
+        assert!(is_rejected, "{responses:?}");
         assert_eq!((node.term(), node.leader()), (term(1), Some(peer(1))));
     }
 }
@@ -192,11 +195,11 @@ fn same_term_vote_is_rejected_while_leader_is_active() {
 fn heartbeats_extend_vote_withholding() {
     let mut node = follower();
     for _ in 0..3 {
-        node.advance_ticks(T - 1);
+        node.advance_ticks(ELECTION_TICKS - 1);
         step(&mut node, 1, 1, heartbeat(0));
         drain(&mut node);
     }
-    node.advance_ticks(T - 1);
+    node.advance_ticks(ELECTION_TICKS - 1);
     step(&mut node, 3, 7, request_vote(position(9, 6)));
     assert_eq!(drain(&mut node), []);
 }
@@ -245,10 +248,10 @@ fn candidate_wins_after_leader_times_out() {
     assert_eq!(
         network.node(3).role(),
         Role::Candidate,
-        "2 hears its leader"
+        "peer 2 has an active leader"
     );
     network.isolate(1);
-    network.node_mut(2).advance_ticks(T);
+    network.node_mut(2).advance_ticks(ELECTION_TICKS);
     network.campaign(3);
     assert_eq!(network.node(3).role(), Role::Leader);
     network.heal();
@@ -269,7 +272,11 @@ fn stuck_higher_term_candidate_can_rejoin() {
     assert!(stuck > network.node(1).term());
     network.heal();
     network.campaign(3);
-    assert_eq!(network.node(1).role(), Role::Leader, "nobody heard it");
+    assert_eq!(
+        network.node(1).role(),
+        Role::Leader,
+        "the request is ignored"
+    );
     network.send_heartbeats(1);
     assert_eq!(network.node(1).role(), Role::Follower);
     assert_eq!(network.node(1).term(), network.node(3).term());
@@ -283,7 +290,7 @@ fn single_voter_passes_quorum_check() {
     let mut network = network(1);
     network.campaign(1);
     for _ in 0..5 {
-        network.pass(1, T);
+        network.tick(1, ELECTION_TICKS);
     }
     assert_eq!(network.node(1).role(), Role::Leader);
 }
@@ -292,7 +299,7 @@ fn single_voter_passes_quorum_check() {
 fn new_leader_survives_first_quorum_check() {
     let mut node = node(1, Restored::default());
     elect(&mut node, &[2]);
-    node.advance_ticks(T);
+    node.advance_ticks(ELECTION_TICKS);
     assert_eq!(node.role(), Role::Leader);
 }
 
@@ -365,15 +372,15 @@ mod forget_leader {
 
     #[test]
     fn allows_election_without_waiting_for_timeout() {
-        let starts = (1..=3).map(|id| (config_as(Preset::Etcd, id, 3), Restored::default()));
-        let mut network = Network::of(starts.collect());
+        let starts = (1..=3).map(|id| (preset_config(Preset::Etcd, id, 3), Restored::default()));
+        let mut network = Network::from_starts(starts.collect());
         network.campaign(1);
         network.isolate(1);
         network.campaign(3);
         assert_eq!(
             network.node(3).role(),
             Role::PreCandidate,
-            "2 keeps the lease of its leader"
+            "peer 2 has an active leader"
         );
         network.node_mut(2).forget_leader();
         network.campaign(3);

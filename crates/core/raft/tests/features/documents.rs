@@ -4,18 +4,20 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-const CRATE: &str = env!("CARGO_MANIFEST_DIR");
+const CRATE_DIR: &str = env!("CARGO_MANIFEST_DIR");
 
-fn page(name: &str) -> String {
-    let path = Path::new(CRATE).join("../../../docs/reference").join(name);
+fn read_page(name: &str) -> String {
+    let path = Path::new(CRATE_DIR)
+        .join("../../../docs/reference")
+        .join(name);
     fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
 }
 
-fn sources(folder: &Path, found: &mut Vec<PathBuf>) {
-    for entry in fs::read_dir(folder).expect("a folder of sources") {
-        let path = entry.expect("an entry").path();
+fn collect_sources(dir: &Path, found: &mut Vec<PathBuf>) {
+    for entry in fs::read_dir(dir).expect("failed to read directory") {
+        let path = entry.expect("failed to read directory entry").path();
         if path.is_dir() {
-            sources(&path, found);
+            collect_sources(&path, found);
         } else if path.extension().is_some_and(|extension| extension == "rs") {
             found.push(path);
         }
@@ -23,8 +25,8 @@ fn sources(folder: &Path, found: &mut Vec<PathBuf>) {
 }
 
 /// The module path of a source file. `main.rs`, `lib.rs` and `mod.rs` add no name of their own.
-fn module_of(root: &Path, file: &Path) -> Vec<String> {
-    let inside = file.strip_prefix(root).expect("a file of this root");
+fn module_path(root: &Path, file: &Path) -> Vec<String> {
+    let inside = file.strip_prefix(root).expect("file is outside the root");
     let inside = inside.with_extension("");
     let parts = inside
         .iter()
@@ -36,7 +38,7 @@ fn module_of(root: &Path, file: &Path) -> Vec<String> {
 
 /// Returns the tests in a source file, with their module paths. Relies on rustfmt formatting: a
 /// module's closing brace has the same indentation as its first line.
-fn tests_of(module: &[String], source: &str) -> Vec<String> {
+fn parse_tests(module: &[String], source: &str) -> Vec<String> {
     let mut inner: Vec<(usize, String)> = Vec::new();
     let mut is_test = false;
     let mut tests = Vec::new();
@@ -68,13 +70,13 @@ fn tests_of(module: &[String], source: &str) -> Vec<String> {
 fn all_tests() -> BTreeSet<String> {
     let mut tests = BTreeSet::new();
     for (root, prefix) in [("src", &["raft".to_owned()][..]), ("tests", &[])] {
-        let root = Path::new(CRATE).join(root);
+        let root = Path::new(CRATE_DIR).join(root);
         let mut files = Vec::new();
-        sources(&root, &mut files);
+        collect_sources(&root, &mut files);
         for file in files {
-            let module = [prefix, &module_of(&root, &file)].concat();
-            let source = fs::read_to_string(&file).expect("a source");
-            tests.extend(tests_of(&module, &source));
+            let module = [prefix, &module_path(&root, &file)].concat();
+            let source = fs::read_to_string(&file).expect("failed to read file");
+            tests.extend(parse_tests(&module, &source));
         }
     }
     tests
@@ -89,7 +91,7 @@ struct Row {
 }
 
 /// All rows of a page's tables.
-fn rows(page: &str) -> Vec<Row> {
+fn parse_rows(page: &str) -> Vec<Row> {
     let mut section = String::new();
     let mut rows = Vec::new();
     for line in page.lines() {
@@ -115,7 +117,7 @@ fn rows(page: &str) -> Vec<Row> {
 }
 
 /// Checks that each row names at least one test, and that all of them exist.
-fn check(rows: &[Row]) {
+fn assert_tests_exist(rows: &[Row]) {
     let all = all_tests();
     let is_unknown = |test: &&String| !all.contains(*test);
     let unknown: Vec<_> = rows.iter().flat_map(|row| &row.tests).collect();
@@ -135,8 +137,8 @@ fn sections(rows: &[Row]) -> Vec<&str> {
 
 #[test]
 fn every_feature_names_tests_that_exist() {
-    let rows = rows(&page("raft-features.md"));
-    check(&rows);
+    let rows = parse_rows(&read_page("raft-features.md"));
+    assert_tests_exist(&rows);
     assert_eq!(
         sections(&rows),
         [
@@ -168,19 +170,19 @@ fn snake_case(name: &str) -> String {
 }
 
 fn course_rows() -> Vec<Row> {
-    let page = page("course-tests.md");
+    let page = read_page("course-tests.md");
     let part = page.split("\n## ").find(|part| part.starts_with("Part A:"));
-    rows(part.expect("part A"))
+    parse_rows(part.expect("no part A"))
 }
 
 #[test]
 fn every_course_test_has_a_matching_port() {
     let rows = course_rows();
-    check(&rows);
+    assert_tests_exist(&rows);
     for (project, count) in [("2AA", 24), ("2AB", 26), ("2AC", 2), ("2C", 7), ("3A", 16)] {
         let section = format!("Project {project}");
-        let of_project = rows.iter().filter(|row| row.section == section);
-        let names: BTreeSet<&str> = of_project.map(|row| row.name.as_str()).collect();
+        let project_rows = rows.iter().filter(|row| row.section == section);
+        let names: BTreeSet<&str> = project_rows.map(|row| row.name.as_str()).collect();
         assert_eq!(names.len(), count, "{project}");
     }
     assert_eq!(rows.len(), 75);
@@ -189,8 +191,8 @@ fn every_course_test_has_a_matching_port() {
         let module = format!("course::tinykv_{project}");
         let name = format!("::{}_", snake_case(&row.name));
         for test in &row.tests {
-            let is_of_it = test.starts_with(&module) && test.contains(&name);
-            assert!(is_of_it, "{test} is not named after {}", row.name);
+            let matches_row = test.starts_with(&module) && test.contains(&name);
+            assert!(matches_row, "{test} is not named after {}", row.name);
         }
     }
 }
@@ -209,11 +211,11 @@ fn every_ported_course_test_is_documented() {
 }
 
 #[test]
-fn tests_of_returns_module_paths() {
+fn parse_tests_returns_module_paths() {
     let source = "#[test]\nfn one() {\n}\n\nfn none() {\n}\n\nmod inner {\n    #[test]\n    \
                   #[should_panic]\n    fn two() {\n    }\n}\n\n#[test]\nfn three() {\n}\n";
     let module = ["features".to_owned()];
     let expected = ["features::one", "features::inner::two", "features::three"];
-    assert_eq!(tests_of(&module, source), expected);
+    assert_eq!(parse_tests(&module, source), expected);
     assert!(all_tests().contains("features::documents::every_feature_names_tests_that_exist"));
 }

@@ -11,7 +11,7 @@ use crate::harness::{
 };
 
 /// Limits that tests can reach easily.
-const SMALL: Limits = Limits {
+const SMALL_LIMITS: Limits = Limits {
     in_flight_appends: 3,
     in_flight_bytes: 10,
     append_entries: 2,
@@ -21,7 +21,7 @@ const SMALL: Limits = Limits {
     waiting_reads: 1,
 };
 
-fn limited(limits: Limits) -> RawNode {
+fn leader_with_limits(limits: Limits) -> RawNode {
     let config = Config {
         limits,
         ..config(1, 2)
@@ -38,13 +38,13 @@ fn propose(node: &mut RawNode, bytes: usize) -> Result<(), ProposeError> {
 
 /// The indexes of the entries in each append.
 fn appends(messages: &[Message]) -> Vec<Vec<u64>> {
-    let of = |message: &Message| match &message.body {
+    let indexes = |message: &Message| match &message.body {
         MessageBody::Append { entries, .. } => {
             Some(entries.iter().map(|entry| entry.index.get()).collect())
         }
         _ => None,
     };
-    messages.iter().filter_map(of).collect()
+    messages.iter().filter_map(indexes).collect()
 }
 
 fn sent(node: &mut RawNode) -> Vec<Vec<u64>> {
@@ -52,14 +52,14 @@ fn sent(node: &mut RawNode) -> Vec<Vec<u64>> {
 }
 
 fn follower(node: &RawNode) -> Progress {
-    node.progress().next().expect("a follower").clone()
+    node.progress().next().expect("no progress").clone()
 }
 
 /// Makes `count` proposals of `bytes` each, and takes the messages after each one.
 fn propose_one_by_one(node: &mut RawNode, count: u64, bytes: usize) -> Vec<Vec<u64>> {
     let mut all = Vec::new();
     for _ in 0..count {
-        propose(node, bytes).expect("a leader");
+        propose(node, bytes).expect("propose failed");
         all.append(&mut sent(node));
     }
     all
@@ -67,9 +67,9 @@ fn propose_one_by_one(node: &mut RawNode, count: u64, bytes: usize) -> Vec<Vec<u
 
 #[test]
 fn appends_are_pipelined_until_window_is_full() {
-    let mut node = limited(Limits {
+    let mut node = leader_with_limits(Limits {
         in_flight_bytes: usize::MAX,
-        ..SMALL
+        ..SMALL_LIMITS
     });
     let sent = propose_one_by_one(&mut node, 5, 1);
     assert_eq!(sent, [[2], [3], [4]]);
@@ -79,9 +79,9 @@ fn appends_are_pipelined_until_window_is_full() {
 
 #[test]
 fn ack_frees_window_slots() {
-    let mut node = limited(Limits {
+    let mut node = leader_with_limits(Limits {
         in_flight_bytes: usize::MAX,
-        ..SMALL
+        ..SMALL_LIMITS
     });
     propose_one_by_one(&mut node, 7, 1);
     step(&mut node, 2, 1, matched(2));
@@ -93,12 +93,12 @@ fn ack_frees_window_slots() {
 
 #[test]
 fn in_flight_bytes_is_a_soft_limit() {
-    let mut node = limited(Limits {
+    let mut node = leader_with_limits(Limits {
         uncommitted_bytes: usize::MAX,
-        ..SMALL
+        ..SMALL_LIMITS
     });
     let sent_at_first = propose_one_by_one(&mut node, 4, 6);
-    assert_eq!(sent_at_first, [[2], [3]], "12 bytes of 10");
+    assert_eq!(sent_at_first, [[2], [3]], "may exceed the limit once");
     assert_eq!(follower(&node).in_flight_bytes(), 12);
     step(&mut node, 2, 1, matched(2));
     assert_eq!(sent(&mut node), [[4]]);
@@ -110,12 +110,12 @@ fn in_flight_bytes_is_a_soft_limit() {
 
 #[test]
 fn append_respects_entry_and_byte_limits() {
-    let mut node = limited(Limits {
+    let mut node = leader_with_limits(Limits {
         in_flight_bytes: usize::MAX,
-        ..SMALL
+        ..SMALL_LIMITS
     });
     for bytes in [1, 1, 1, 4, 4, 2] {
-        propose(&mut node, bytes).expect("a leader");
+        propose(&mut node, bytes).expect("propose failed");
     }
     // The first append is full with 2 entries. The others have 5 and 6 of 6 allowed bytes.
     assert_eq!(sent(&mut node), [[2, 3], [4, 5], [6, 7]]);
@@ -123,26 +123,26 @@ fn append_respects_entry_and_byte_limits() {
 
 #[test]
 fn oversized_entry_is_sent_alone() {
-    let mut node = limited(Limits {
+    let mut node = leader_with_limits(Limits {
         in_flight_bytes: usize::MAX,
-        ..SMALL
+        ..SMALL_LIMITS
     });
     for bytes in [1, 9, 1] {
-        propose(&mut node, bytes).expect("a leader");
+        propose(&mut node, bytes).expect("propose failed");
     }
     assert_eq!(sent(&mut node), [[2], [3], [4]]);
 }
 
 #[test]
 fn heartbeat_response_allows_one_empty_append() {
-    let mut node = limited(SMALL);
+    let mut node = leader_with_limits(SMALL_LIMITS);
     propose_one_by_one(&mut node, 4, 3);
     assert_eq!(follower(&node).in_flight(), 3);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 0));
     let empty = append(position(4, 1), vec![], 1);
     assert_eq!(drain(&mut node), [message(1, 2, 1, empty)]);
     assert_eq!(sent(&mut node), Vec::<Vec<u64>>::new());
-    assert_eq!(follower(&node).in_flight(), 3, "it takes no room");
+    assert_eq!(follower(&node).in_flight(), 3, "empty appends use no slot");
 }
 
 #[test]
@@ -150,7 +150,7 @@ fn retransmissions_back_off_exponentially() {
     let mut probing = start(config(1, 2), Restored::default());
     elect(&mut probing, &[2]);
     drain(&mut probing);
-    let mut full = limited(SMALL);
+    let mut full = leader_with_limits(SMALL_LIMITS);
     propose_one_by_one(&mut full, 4, 3);
     for (mut node, last) in [(probing, 0), (full, 1)] {
         // On a slow link, heartbeats and their responses overtake appends.
@@ -167,7 +167,7 @@ fn retransmissions_back_off_exponentially() {
 
 #[test]
 fn retransmission_interval_follows_measured_delay() {
-    let mut node = limited(SMALL);
+    let mut node = leader_with_limits(SMALL_LIMITS);
     let responses_until_repeated = |node: &mut RawNode, last| {
         propose_one_by_one(node, 1, 1);
         let mut is_repeated = || {
@@ -190,7 +190,7 @@ fn retransmission_interval_follows_measured_delay() {
 
 #[test]
 fn rejected_empty_append_restarts_probing() {
-    let mut node = limited(SMALL);
+    let mut node = leader_with_limits(SMALL_LIMITS);
     propose_one_by_one(&mut node, 3, 3);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 0));
     assert_eq!(drain(&mut node).len(), 1);
@@ -202,30 +202,30 @@ fn rejected_empty_append_restarts_probing() {
 
 #[test]
 fn no_retransmission_when_follower_is_up_to_date() {
-    let mut node = limited(SMALL);
+    let mut node = leader_with_limits(SMALL_LIMITS);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 0));
     assert_eq!(drain(&mut node), []);
 }
 
 #[test]
 fn appends_sent_after_heartbeat_are_not_retransmitted() {
-    let mut node = limited(SMALL);
+    let mut node = leader_with_limits(SMALL_LIMITS);
     node.advance_ticks(1);
     assert_eq!(drain(&mut node), [message(1, 2, 1, heartbeat(1))]);
     assert_eq!(propose_one_by_one(&mut node, 1, 1), [[2]]);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 0));
-    assert_eq!(drain(&mut node), [], "the append may still be on its way");
+    assert_eq!(drain(&mut node), [], "the append may still be in flight");
     node.advance_ticks(1);
     assert_eq!(drain(&mut node), [message(1, 2, 1, heartbeat(1))]);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 0));
     let empty = append(position(2, 1), vec![], 1);
-    assert_eq!(drain(&mut node), [message(1, 2, 1, empty)], "it is overdue");
+    assert_eq!(drain(&mut node), [message(1, 2, 1, empty)], "retransmitted");
 }
 
 #[test]
 fn probed_follower_gets_one_append_at_a_time() {
     let config = Config {
-        limits: SMALL,
+        limits: SMALL_LIMITS,
         ..config(1, 2)
     };
     let mut node = start(config, Restored::default());
@@ -233,7 +233,11 @@ fn probed_follower_gets_one_append_at_a_time() {
     assert_eq!(sent(&mut node), [[1]]);
     assert_eq!(propose_one_by_one(&mut node, 3, 1), Vec::<Vec<u64>>::new());
     step(&mut node, 2, 1, heartbeat_response(0, 0, 0));
-    assert_eq!(sent(&mut node), [[1, 2]], "the same again, and what fits");
+    assert_eq!(
+        sent(&mut node),
+        [[1, 2]],
+        "the probe is resent with new entries"
+    );
     step(&mut node, 2, 1, matched(2));
     assert_eq!(sent(&mut node), [[3, 4]]);
     assert_eq!(follower(&node).state(), ProgressState::Replicate);
@@ -244,9 +248,9 @@ fn retransmitted_probe_omits_large_entries() {
     let mut node = start(config(1, 2), Restored::default());
     elect(&mut node, &[2]);
     drain(&mut node);
-    propose(&mut node, 1_000).expect("a leader");
+    propose(&mut node, 1_000).expect("propose failed");
     step(&mut node, 2, 1, heartbeat_response(0, 0, 0));
-    assert_eq!(sent(&mut node), [[1]], "the long one may be on its way");
+    assert_eq!(sent(&mut node), [[1]], "the large entry may be in flight");
     step(&mut node, 2, 1, matched(1));
     assert_eq!(sent(&mut node), [[2]]);
 }
@@ -256,7 +260,7 @@ fn full_window_does_not_block_other_followers() {
     let mut network = Network::with(3, |config| Config {
         limits: Limits {
             uncommitted_bytes: usize::MAX,
-            ..SMALL
+            ..SMALL_LIMITS
         },
         ..config
     });
@@ -267,7 +271,7 @@ fn full_window_does_not_block_other_followers() {
     }
     assert_eq!(network.node(1).commit(), index(21));
     let lagging = network.node(1).progress().last().cloned();
-    assert!(lagging.expect("a follower").in_flight_bytes() < 20);
+    assert!(lagging.expect("no progress").in_flight_bytes() < 20);
     network.heal();
     network.send_heartbeats(1);
     assert_eq!(network.commits(), [21; 3]);
@@ -276,20 +280,20 @@ fn full_window_does_not_block_other_followers() {
 mod uncommitted {
     use super::*;
 
-    fn filled() -> RawNode {
-        let mut node = limited(SMALL);
+    fn leader_at_limit() -> RawNode {
+        let mut node = leader_with_limits(SMALL_LIMITS);
         for _ in 0..4 {
-            propose(&mut node, 5).expect("a leader");
+            propose(&mut node, 5).expect("propose failed");
         }
         node
     }
 
     #[test]
     fn proposal_over_limit_is_rejected() {
-        let mut node = filled();
-        let refused = propose(&mut node, 1);
+        let mut node = leader_at_limit();
+        let result = propose(&mut node, 1);
         assert_eq!(
-            refused,
+            result,
             Err(ProposeError::TooMuchUncommitted {
                 bytes: 21,
                 limit: 20
@@ -300,35 +304,35 @@ mod uncommitted {
 
     #[test]
     fn empty_proposal_is_accepted_at_limit() {
-        let mut node = filled();
-        propose(&mut node, 0).expect("a leader");
+        let mut node = leader_at_limit();
+        propose(&mut node, 0).expect("propose failed");
     }
 
     #[test]
     fn commit_frees_capacity() {
-        let mut node = filled();
+        let mut node = leader_at_limit();
         drain(&mut node);
         step(&mut node, 2, 1, matched(3));
         assert_eq!(node.commit(), index(3));
-        propose(&mut node, 10).expect("room for two that committed");
+        propose(&mut node, 10).expect("propose failed");
         assert!(propose(&mut node, 1).is_err());
     }
 
     #[test]
     fn any_size_is_accepted_when_nothing_is_uncommitted() {
-        let mut node = limited(SMALL);
-        propose(&mut node, 1_000).expect("none waits");
+        let mut node = leader_with_limits(SMALL_LIMITS);
+        propose(&mut node, 1_000).expect("propose failed");
         assert!(propose(&mut node, 1).is_err());
         drain(&mut node);
         acknowledge(&mut node, &[2]);
-        propose(&mut node, 1_000).expect("none waits");
+        propose(&mut node, 1_000).expect("propose failed");
     }
 
     #[test]
     fn conf_change_is_accepted_at_limit() {
-        let mut node = filled();
+        let mut node = leader_at_limit();
         node.propose_conf_change(&crate::harness::add(3))
-            .expect("it is needed most when nothing commits");
+            .expect("propose failed");
     }
 }
 
@@ -339,7 +343,7 @@ fn payloads_are_shared_across_all_peers() {
     let data = Bytes::from(vec![7; 100_000]);
     let at = network.node_mut(1).propose(data.clone());
     network.settle();
-    let at = at.expect("a leader").index;
+    let at = at.expect("propose failed").index;
     let is_shared = |entry: &Entry| entry.data.as_ptr() == data.as_ptr();
     for (id, member) in &network.members {
         assert!(member.applied.last().is_some_and(is_shared), "{id} applied");

@@ -8,9 +8,9 @@ use types::raft::{
 };
 
 use crate::harness::{
-    Network, acknowledge, add, add_learner, change, config, config_as, drain, elect,
-    elect_and_commit, index, lone, matched, message, peer, peers, position, remove, start, step,
-    take, term, vote,
+    Network, acknowledge, add, add_learner, change, config, drain, elect, elect_and_commit, index,
+    matched, message, new_node, peer, peers, position, preset_config, remove, start, step, take,
+    term, vote,
 };
 
 mod removal;
@@ -38,7 +38,7 @@ fn joint(voters: &[u64], outgoing: &[u64]) -> ConfState {
     }
 }
 
-fn restored_in(conf_state: ConfState) -> Restored {
+fn restored_with_conf(conf_state: ConfState) -> Restored {
     Restored {
         conf_state: Some(conf_state),
         ..Restored::default()
@@ -49,8 +49,8 @@ fn restored_in(conf_state: ConfState) -> Restored {
 /// members.
 fn five_with_three_members() -> Network {
     let mut network = Network::new(3);
-    network.add_blank(4);
-    network.add_blank(5);
+    network.add_empty_peer(4);
+    network.add_empty_peer(5);
     network.campaign(1);
     network
 }
@@ -59,14 +59,14 @@ fn propose(node: &mut RawNode, change: &ConfChange) -> Result<(), ProposeError> 
     node.propose_conf_change(change).map(|_| ())
 }
 
-mod one_step {
+mod simple_change {
     use super::*;
 
     #[test]
     fn change_takes_effect_when_applied() {
-        let mut node = lone(1, 3, Restored::default());
+        let mut node = new_node(1, 3, Restored::default());
         elect_and_commit(&mut node, &[2, 3]);
-        propose(&mut node, &add(4)).expect("a leader");
+        propose(&mut node, &add(4)).expect("propose failed");
         drain(&mut node);
         acknowledge(&mut node, &[2, 3]);
         assert_eq!(node.commit(), index(2));
@@ -78,12 +78,12 @@ mod one_step {
 
     #[test]
     fn change_commits_under_old_membership() {
-        let mut node = lone(1, 1, Restored::default());
+        let mut node = new_node(1, 1, Restored::default());
         elect_and_commit(&mut node, &[]);
-        propose(&mut node, &add(2)).expect("a leader");
+        propose(&mut node, &add(2)).expect("propose failed");
         drain(&mut node);
         assert_eq!(node.voters(), peers(&[1, 2]));
-        node.propose("needs both".into()).expect("a leader");
+        node.propose("needs both".into()).expect("propose failed");
         drain(&mut node);
         assert_eq!(node.commit(), index(2));
         step(&mut node, 2, 1, matched(3));
@@ -104,26 +104,30 @@ mod one_step {
 
     #[test]
     fn only_one_change_can_be_pending() {
-        let mut node = lone(1, 3, Restored::default());
+        let mut node = new_node(1, 3, Restored::default());
         elect_and_commit(&mut node, &[2, 3]);
-        propose(&mut node, &add(4)).expect("a leader");
+        propose(&mut node, &add(4)).expect("propose failed");
         let pending = Err(ProposeError::ChangePending { index: index(2) });
         assert_eq!(propose(&mut node, &add(5)), pending);
         drain(&mut node);
         assert_eq!(propose(&mut node, &add(5)), pending, "not committed");
         acknowledge(&mut node, &[2, 3]);
-        let ready = node.ready().expect("the change");
+        let ready = node.ready().expect("no Ready");
         node.persisted(ready.number);
         assert_eq!(propose(&mut node, &add(5)), pending, "not applied");
-        node.apply_conf_change(&add(4)).expect("it can follow");
-        assert_eq!(propose(&mut node, &add(5)), pending, "not said to be");
+        node.apply_conf_change(&add(4)).expect("apply failed");
+        assert_eq!(
+            propose(&mut node, &add(5)),
+            pending,
+            "not reported as applied"
+        );
         node.applied(index(2));
-        propose(&mut node, &add(5)).expect("nothing is pending");
+        propose(&mut node, &add(5)).expect("propose failed");
     }
 
     #[test]
     fn new_leader_assumes_a_pending_change() {
-        let mut node = lone(1, 3, crate::harness::restored(&[1, 1]));
+        let mut node = new_node(1, 3, crate::harness::restored(&[1, 1]));
         elect(&mut node, &[2]);
         drain(&mut node);
         // The leader does not scan its log, so entries 1 and 2 could be membership changes. Entry 3
@@ -132,29 +136,29 @@ mod one_step {
         assert_eq!(propose(&mut node, &add(4)), pending);
         acknowledge(&mut node, &[2]);
         drain(&mut node);
-        propose(&mut node, &add(4)).expect("all is applied");
+        propose(&mut node, &add(4)).expect("propose failed");
     }
 
     #[test]
     fn change_skipped_by_host_does_not_block_next() {
-        let mut node = lone(1, 1, Restored::default());
+        let mut node = new_node(1, 1, Restored::default());
         elect_and_commit(&mut node, &[]);
-        propose(&mut node, &add(2)).expect("a leader");
-        let ready = node.ready().expect("an entry to write");
+        propose(&mut node, &add(2)).expect("propose failed");
+        let ready = node.ready().expect("no Ready");
         node.persisted(ready.number);
-        let ready = node.ready().expect("an entry to apply");
+        let ready = node.ready().expect("no Ready");
         assert_eq!(ready.committed.len(), 1);
         node.applied(index(2));
         assert_eq!(node.voters(), peers(&[1]));
-        propose(&mut node, &add(3)).expect("nothing is pending");
+        propose(&mut node, &add(3)).expect("propose failed");
     }
 
     #[test]
     fn change_for_peer_zero_is_ignored() {
-        let mut node = lone(1, 3, Restored::default());
+        let mut node = new_node(1, 3, Restored::default());
         for step in [add(0), add_learner(0), remove(0)] {
-            let after = node.apply_conf_change(&step).expect("it can follow");
-            assert_eq!(after, ConfState::of_voters(peers(&[1, 2, 3])));
+            let after = node.apply_conf_change(&step).expect("apply failed");
+            assert_eq!(after, ConfState::from_voters(peers(&[1, 2, 3])));
         }
     }
 
@@ -171,9 +175,9 @@ mod one_step {
 
     #[test]
     fn non_leader_rejects_change() {
-        let mut node = lone(1, 3, Restored::default());
-        let refused = propose(&mut node, &add(4));
-        assert_eq!(refused, Err(ProposeError::NotLeader { leader: None }));
+        let mut node = new_node(1, 3, Restored::default());
+        let result = propose(&mut node, &add(4));
+        assert_eq!(result, Err(ProposeError::NotLeader { leader: None }));
     }
 
     #[test]
@@ -182,8 +186,8 @@ mod one_step {
         network.campaign(1);
         network.isolate(2);
         network.transfer(1, 2);
-        let refused = propose(network.node_mut(1), &add(4));
-        assert_eq!(refused, Err(ProposeError::Transferring { to: peer(2) }));
+        let result = propose(network.node_mut(1), &add(4));
+        assert_eq!(result, Err(ProposeError::Transferring { to: peer(2) }));
     }
 
     #[test]
@@ -198,7 +202,7 @@ mod one_step {
     }
 }
 
-mod phases {
+mod joint_consensus {
     use super::*;
 
     #[test]
@@ -214,7 +218,7 @@ mod phases {
         }
         assert!(network.node(1).conf_state().is_joint());
         network.change(1, &ConfChange::leave_joint());
-        let left = ConfState::of_voters(peers(&[1, 4, 5]));
+        let left = ConfState::from_voters(peers(&[1, 4, 5]));
         assert_eq!(*network.node(1).conf_state(), left);
         assert_eq!(*network.node(5).conf_state(), left);
     }
@@ -224,7 +228,7 @@ mod phases {
         for transition in [Transition::JointImplicit, Transition::Auto] {
             let mut network = five_with_three_members();
             network.change(1, &swap(transition));
-            let left = ConfState::of_voters(peers(&[1, 4, 5]));
+            let left = ConfState::from_voters(peers(&[1, 4, 5]));
             for id in [1, 4, 5] {
                 assert_eq!(*network.node(id).conf_state(), left, "peer {id}");
             }
@@ -237,7 +241,7 @@ mod phases {
     #[test]
     fn auto_leave_is_deferred_during_transfer() {
         let mut network = five_with_three_members();
-        network.member(1).applies_later = true;
+        network.member(1).defers_apply = true;
         network.change(1, &swap(Transition::JointImplicit));
         network.isolate(2);
         network.transfer(1, 2);
@@ -246,7 +250,7 @@ mod phases {
         let node = network.node(1);
         assert!(node.conf_state().auto_leave);
         assert_eq!(node.log().last_index(), index(2), "nothing was appended");
-        network.member(1).applies_later = false;
+        network.member(1).defers_apply = false;
         network.transfer(1, 1);
         network.send_heartbeats(1);
         assert!(!network.node(1).conf_state().is_joint());
@@ -259,9 +263,9 @@ mod phases {
             (Transition::JointImplicit, true),
             (Transition::JointExplicit, true),
         ] {
-            let mut node = lone(1, 3, Restored::default());
+            let mut node = new_node(1, 3, Restored::default());
             let change = change(transition, &[AddVoter(peer(4))]);
-            let after = node.apply_conf_change(&change).expect("it can follow");
+            let after = node.apply_conf_change(&change).expect("apply failed");
             assert_eq!(after.is_joint(), is_joint, "{transition:?}");
             let auto_leave = transition == Transition::JointImplicit;
             assert_eq!(after.auto_leave, auto_leave, "{transition:?}");
@@ -276,9 +280,9 @@ mod phases {
             (&[2, 4], true),
             (&[3, 5], true),
         ] {
-            let mut node = lone(1, 1, restored_in(joint(&[1, 4, 5], &[1, 2, 3])));
+            let mut node = new_node(1, 1, restored_with_conf(joint(&[1, 4, 5], &[1, 2, 3])));
             elect_and_commit(&mut node, &[2, 3, 4, 5]);
-            node.propose("some data".into()).expect("a leader");
+            node.propose("some data".into()).expect("propose failed");
             drain(&mut node);
             acknowledge(&mut node, acknowledging);
             assert_eq!(node.commit() == index(2), is_committed, "{acknowledging:?}");
@@ -293,10 +297,10 @@ mod phases {
             (&[4, 5], Role::Candidate),
             (&[2, 5], Role::Leader),
         ] {
-            let mut node = lone(1, 1, restored_in(joint(&[1, 4, 5], &[1, 2, 3])));
+            let mut node = new_node(1, 1, restored_with_conf(joint(&[1, 4, 5], &[1, 2, 3])));
             node.campaign();
-            let asked: Vec<_> = drain(&mut node).into_iter().map(|m| m.to).collect();
-            assert_eq!(asked, peers(&[2, 3, 4, 5]));
+            let recipients: Vec<_> = drain(&mut node).into_iter().map(|m| m.to).collect();
+            assert_eq!(recipients, peers(&[2, 3, 4, 5]));
             for &voter in granting {
                 step(&mut node, voter, 1, vote(true));
             }
@@ -306,7 +310,7 @@ mod phases {
 
     #[test]
     fn election_is_lost_if_one_voter_set_rejects() {
-        let mut node = lone(1, 1, restored_in(joint(&[1, 4, 5], &[1, 2, 3])));
+        let mut node = new_node(1, 1, restored_with_conf(joint(&[1, 4, 5], &[1, 2, 3])));
         node.campaign();
         drain(&mut node);
         for (voter, granted) in [(4, true), (5, true), (2, false), (3, false)] {
@@ -317,21 +321,21 @@ mod phases {
 
     #[test]
     fn outgoing_leader_counts_only_in_outgoing_set() {
-        let mut node = lone(1, 1, restored_in(joint(&[4, 5, 6], &[1, 2, 3])));
+        let mut node = new_node(1, 1, restored_with_conf(joint(&[4, 5, 6], &[1, 2, 3])));
         elect_and_commit(&mut node, &[2, 3, 4, 5, 6]);
-        node.propose("some data".into()).expect("a leader");
+        node.propose("some data".into()).expect("propose failed");
         drain(&mut node);
         acknowledge(&mut node, &[2, 4]);
-        assert_eq!(node.commit(), index(1), "4 alone of 4, 5 and 6");
+        assert_eq!(node.commit(), index(1), "no incoming majority");
         acknowledge(&mut node, &[6]);
         assert_eq!(node.commit(), index(2));
     }
 
     #[test]
     fn demoted_voter_becomes_learner_after_leaving_joint() {
-        let mut node = lone(1, 3, Restored::default());
+        let mut node = new_node(1, 3, Restored::default());
         let demote = change(Transition::JointExplicit, &[AddLearner(peer(3))]);
-        let after = node.apply_conf_change(&demote).expect("it can follow");
+        let after = node.apply_conf_change(&demote).expect("apply failed");
         let expected = ConfState {
             learners_next: peers(&[3]),
             ..joint(&[1, 2], &[1, 2, 3])
@@ -339,7 +343,7 @@ mod phases {
         assert_eq!(after, expected);
         let left = node
             .apply_conf_change(&ConfChange::leave_joint())
-            .expect("it is joint");
+            .expect("apply failed");
         let expected = ConfState {
             voters: peers(&[1, 2]),
             learners: peers(&[3]),
@@ -351,7 +355,7 @@ mod phases {
     #[test]
     fn promotion_and_demotion_can_be_combined() {
         let mut network = Network::new(3);
-        network.add_blank(4);
+        network.add_empty_peer(4);
         network.campaign(1);
         network.change(1, &add_learner(4));
         let swap = change(Transition::Auto, &[AddVoter(peer(4)), AddLearner(peer(3))]);
@@ -373,12 +377,12 @@ mod phases {
         // The followers see the change committed, but the leader fails before sending the entry
         // that leaves the joint configuration.
         let node = network.node_mut(1);
-        propose(node, &swap(Transition::JointImplicit)).expect("a leader");
-        network.member(1).applies_later = true;
+        propose(node, &swap(Transition::JointImplicit)).expect("propose failed");
+        network.member(1).defers_apply = true;
         network.settle();
         assert!(network.node(2).conf_state().is_joint());
         assert!(!network.node(1).conf_state().is_joint());
-        network.silence(1);
+        network.remove_peer(1);
         network.heal();
         for ready_to_vote in [2, 3, 4, 5] {
             network.node_mut(ready_to_vote).forget_leader();
@@ -387,30 +391,30 @@ mod phases {
         assert_eq!(network.node(2).role(), Role::Leader);
         network.send_heartbeats(2);
         for id in [4, 5] {
-            let left = ConfState::of_voters(peers(&[1, 4, 5]));
+            let left = ConfState::from_voters(peers(&[1, 4, 5]));
             assert_eq!(*network.node(id).conf_state(), left, "peer {id}");
         }
     }
 
     #[test]
     fn only_leave_joint_is_allowed_while_joint() {
-        let mut node = lone(1, 1, restored_in(joint(&[1, 4, 5], &[1, 2, 3])));
+        let mut node = new_node(1, 1, restored_with_conf(joint(&[1, 4, 5], &[1, 2, 3])));
         elect_and_commit(&mut node, &[2, 3, 4, 5]);
-        let refused = propose(&mut node, &add(6));
+        let result = propose(&mut node, &add(6));
         assert_eq!(
-            refused,
+            result,
             Err(ProposeError::BadChange(ConfChangeError::StillJoint))
         );
-        propose(&mut node, &ConfChange::leave_joint()).expect("it is joint");
+        propose(&mut node, &ConfChange::leave_joint()).expect("propose failed");
     }
 
     #[test]
     fn leave_joint_is_rejected_when_not_joint() {
-        let mut node = lone(1, 3, Restored::default());
+        let mut node = new_node(1, 3, Restored::default());
         elect_and_commit(&mut node, &[2, 3]);
-        let refused = propose(&mut node, &ConfChange::leave_joint());
+        let result = propose(&mut node, &ConfChange::leave_joint());
         assert_eq!(
-            refused,
+            result,
             Err(ProposeError::BadChange(ConfChangeError::NotJoint))
         );
         assert_eq!(node.log().last_index(), index(1), "nothing was appended");
@@ -418,12 +422,12 @@ mod phases {
 
     #[test]
     fn change_that_removes_all_voters_is_rejected() {
-        let mut node = lone(1, 2, Restored::default());
+        let mut node = new_node(1, 2, Restored::default());
         elect_and_commit(&mut node, &[2]);
-        let nobody = change(Transition::Auto, &[Remove(peer(1)), Remove(peer(2))]);
-        let refused = propose(&mut node, &nobody);
+        let remove_all = change(Transition::Auto, &[Remove(peer(1)), Remove(peer(2))]);
+        let result = propose(&mut node, &remove_all);
         assert_eq!(
-            refused,
+            result,
             Err(ProposeError::BadChange(ConfChangeError::NoVoters))
         );
     }
@@ -458,10 +462,10 @@ mod campaigning {
     use super::*;
 
     /// Peer 2 knows that a membership change is committed, but has not applied it.
-    fn with_an_unapplied_change() -> Network {
+    fn with_unapplied_change() -> Network {
         let mut network = Network::new(3);
         network.campaign(1);
-        network.member(2).applies_later = true;
+        network.member(2).defers_apply = true;
         network.change(1, &remove(3));
         assert_eq!(network.node(2).commit(), index(2));
         network
@@ -469,10 +473,10 @@ mod campaigning {
 
     #[test]
     fn campaign_waits_for_committed_change_to_apply() {
-        let mut network = with_an_unapplied_change();
+        let mut network = with_unapplied_change();
         for _ in 0..5 {
             network.campaign(2);
-            network.pass(2, 20);
+            network.tick(2, 20);
             assert_eq!(network.node(2).role(), Role::Follower);
             assert_eq!(network.node(2).term(), term(1));
         }
@@ -483,14 +487,14 @@ mod campaigning {
 
     #[test]
     fn transfer_waits_for_committed_change_to_apply() {
-        let mut network = with_an_unapplied_change();
+        let mut network = with_unapplied_change();
         network.inject(1, 2, 1, MessageBody::TimeoutNow);
         assert_eq!(network.node(2).role(), Role::Follower);
         assert_eq!(network.node(1).role(), Role::Leader);
     }
 
     /// Returns a candidate with a membership change at index 1 that it has not yet seen committed.
-    fn asking_with_a_change_in_its_log(pre_vote: bool) -> RawNode {
+    fn candidate_with_conf_change(pre_vote: bool) -> RawNode {
         let change = types::raft::Entry {
             kind: EntryKind::ConfChange,
             data: types::codec::encode(&remove(3)).into(),
@@ -514,7 +518,7 @@ mod campaigning {
 
     #[test]
     fn pre_candidate_steps_down_on_committed_change() {
-        let mut node = asking_with_a_change_in_its_log(true);
+        let mut node = candidate_with_conf_change(true);
         assert_eq!(node.role(), Role::PreCandidate);
         let no = MessageBody::PreVoteResponse {
             granted: false,
@@ -532,7 +536,7 @@ mod campaigning {
     fn granted_vote_counts_despite_newer_commit() {
         let commit = position(1, 1);
         let granted = true;
-        let mut node = asking_with_a_change_in_its_log(true);
+        let mut node = candidate_with_conf_change(true);
         let yes = MessageBody::PreVoteResponse { granted, commit };
         step(&mut node, 2, 2, yes);
         assert_eq!((node.role(), node.term()), (Role::Candidate, term(2)));
@@ -544,19 +548,19 @@ mod campaigning {
 
     #[test]
     fn candidate_cannot_win_with_outdated_membership() {
-        let mut node = asking_with_a_change_in_its_log(false);
-        let refusal = MessageBody::RequestVoteResponse {
+        let mut node = candidate_with_conf_change(false);
+        let rejection = MessageBody::RequestVoteResponse {
             granted: false,
             commit: position(1, 1),
         };
-        step(&mut node, 3, 2, refusal);
+        step(&mut node, 3, 2, rejection);
         step(&mut node, 2, 2, vote(true));
         assert_ne!(node.role(), Role::Leader, "the change is not applied");
         take(&mut node);
         node.campaign();
         drain(&mut node);
-        let of = node.term().get();
-        step(&mut node, 2, of, vote(true));
+        let term_num = node.term().get();
+        step(&mut node, 2, term_num, vote(true));
         assert_eq!(node.role(), Role::Leader);
     }
 
@@ -574,14 +578,14 @@ mod campaigning {
     }
 }
 
-mod why {
+mod entry_quorum {
     use super::*;
 
     #[test]
     fn entry_quorum_lists_voters_by_match_index() {
-        let mut node = lone(1, 3, Restored::default());
+        let mut node = new_node(1, 3, Restored::default());
         elect_and_commit(&mut node, &[2, 3]);
-        node.propose("some data".into()).expect("a leader");
+        node.propose("some data".into()).expect("propose failed");
         let before = node.entry_quorum(index(2));
         assert_eq!(before.incoming.have, []);
         assert_eq!(before.incoming.lack, peers(&[1, 2, 3]));
@@ -596,16 +600,16 @@ mod why {
 
     #[test]
     fn entry_quorum_reports_both_voter_sets() {
-        let mut node = lone(1, 1, restored_in(joint(&[1, 4, 5], &[1, 2, 3])));
+        let mut node = new_node(1, 1, restored_with_conf(joint(&[1, 4, 5], &[1, 2, 3])));
         elect_and_commit(&mut node, &[2, 3, 4, 5]);
-        node.propose("some data".into()).expect("a leader");
+        node.propose("some data".into()).expect("propose failed");
         drain(&mut node);
         acknowledge(&mut node, &[2]);
-        let why = node.entry_quorum(index(2));
-        assert_eq!(why.incoming.have, peers(&[1]));
-        let outgoing = why.outgoing.clone().expect("a joint membership");
+        let quorum = node.entry_quorum(index(2));
+        assert_eq!(quorum.incoming.have, peers(&[1]));
+        let outgoing = quorum.outgoing.clone().expect("not joint");
         assert_eq!(outgoing.have, peers(&[1, 2]));
-        assert!(outgoing.is_reached() && !why.incoming.is_reached());
-        assert!(!why.is_reached());
+        assert!(outgoing.is_reached() && !quorum.incoming.is_reached());
+        assert!(!quorum.is_reached());
     }
 }

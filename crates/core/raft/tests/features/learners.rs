@@ -4,8 +4,8 @@ use raft::{RawNode, Restored, TransferError};
 use types::raft::{ConfState, MessageBody, Role};
 
 use crate::harness::{
-    Network, acknowledge, add, add_learner, drain, elect, elect_and_commit, index, lone, matched,
-    message, peer, peers, position, remove, request_vote, step, take, term, vote,
+    Network, acknowledge, add, add_learner, drain, elect, elect_and_commit, index, matched,
+    message, new_node, peer, peers, position, remove, request_vote, step, take, term, vote,
 };
 
 fn with_learners(voters: &[u64], learners: &[u64]) -> Restored {
@@ -21,7 +21,7 @@ fn with_learners(voters: &[u64], learners: &[u64]) -> Restored {
 
 /// Returns leader 1 of a group with voters 1 and 2 and learners 3 and 4.
 fn leader() -> RawNode {
-    let mut node = lone(1, 1, with_learners(&[1, 2], &[3, 4]));
+    let mut node = new_node(1, 1, with_learners(&[1, 2], &[3, 4]));
     elect_and_commit(&mut node, &[2]);
     node
 }
@@ -29,7 +29,7 @@ fn leader() -> RawNode {
 /// Returns a network with voters 1 and 2, and peer 3 added as a learner.
 fn network() -> Network {
     let mut network = Network::new(2);
-    network.add_blank(3);
+    network.add_empty_peer(3);
     network.campaign(1);
     network.change(1, &add_learner(3));
     network
@@ -47,7 +47,7 @@ fn learner_receives_and_applies_log() {
 #[test]
 fn learner_ack_does_not_count_toward_commit() {
     let mut node = leader();
-    node.propose("some data".into()).expect("a leader");
+    node.propose("some data".into()).expect("propose failed");
     drain(&mut node);
     acknowledge(&mut node, &[3, 4]);
     assert_eq!(node.commit(), index(1));
@@ -57,16 +57,16 @@ fn learner_ack_does_not_count_toward_commit() {
 
 #[test]
 fn single_voter_commits_without_learners() {
-    let mut node = lone(1, 1, with_learners(&[1], &[2, 3, 4]));
+    let mut node = new_node(1, 1, with_learners(&[1], &[2, 3, 4]));
     elect_and_commit(&mut node, &[]);
-    node.propose("some data".into()).expect("a leader");
+    node.propose("some data".into()).expect("propose failed");
     drain(&mut node);
     assert_eq!(node.commit(), index(2));
 }
 
 #[test]
 fn learner_never_campaigns() {
-    let mut node = lone(3, 1, with_learners(&[1, 2], &[3]));
+    let mut node = new_node(3, 1, with_learners(&[1, 2], &[3]));
     for _ in 0..10 {
         node.advance_ticks(20);
         node.campaign();
@@ -78,10 +78,10 @@ fn learner_never_campaigns() {
 
 #[test]
 fn candidate_ignores_learners() {
-    let mut node = lone(1, 1, with_learners(&[1, 2, 3], &[4, 5]));
+    let mut node = new_node(1, 1, with_learners(&[1, 2, 3], &[4, 5]));
     node.campaign();
-    let asked: Vec<_> = drain(&mut node).into_iter().map(|m| m.to).collect();
-    assert_eq!(asked, peers(&[2, 3]));
+    let recipients: Vec<_> = drain(&mut node).into_iter().map(|m| m.to).collect();
+    assert_eq!(recipients, peers(&[2, 3]));
     for learner in [4, 5] {
         step(&mut node, learner, 1, vote(true));
         assert_eq!(node.role(), Role::Candidate);
@@ -93,7 +93,7 @@ fn candidate_ignores_learners() {
 /// The learner may already have been promoted, so its vote may be needed before it sees the change.
 #[test]
 fn learner_grants_requested_vote() {
-    let mut node = lone(3, 1, with_learners(&[1, 2], &[3]));
+    let mut node = new_node(3, 1, with_learners(&[1, 2], &[3]));
     step(&mut node, 2, 2, request_vote(position(0, 0)));
     assert_eq!(drain(&mut node), [message(3, 2, 2, vote(true))]);
 }
@@ -117,12 +117,12 @@ fn promoted_learner_counts_and_campaigns() {
 #[test]
 fn promotion_counts_earlier_acks() {
     let mut node = leader();
-    node.propose("some data".into()).expect("a leader");
+    node.propose("some data".into()).expect("propose failed");
     drain(&mut node);
     acknowledge(&mut node, &[3]);
     assert_eq!(node.commit(), index(1));
-    node.apply_conf_change(&add(3)).expect("it can follow");
-    assert_eq!(node.commit(), index(2), "1 and 3 of three");
+    node.apply_conf_change(&add(3)).expect("apply failed");
+    assert_eq!(node.commit(), index(2), "1 and 3 are a quorum");
 }
 
 #[test]
@@ -158,8 +158,8 @@ fn removed_learner_receives_no_messages() {
 #[test]
 fn transfer_to_learner_is_rejected() {
     let mut node = leader();
-    let refused = node.transfer_leader(peer(3));
-    assert_eq!(refused, Err(TransferError::NotAVoter { to: peer(3) }));
+    let result = node.transfer_leader(peer(3));
+    assert_eq!(result, Err(TransferError::NotAVoter { to: peer(3) }));
     assert_eq!(drain(&mut node), []);
 }
 
@@ -170,7 +170,7 @@ fn learner_catches_up_by_snapshot() {
     for _ in 0..10 {
         network.propose(1, "some data");
     }
-    network.add_blank(3);
+    network.add_empty_peer(3);
     network.isolate(3);
     network.change(1, &add_learner(3));
     network.compact(1);
@@ -179,7 +179,7 @@ fn learner_catches_up_by_snapshot() {
     assert_eq!(network.node(3).log().truncated(), position(12, 1));
     assert_eq!(network.node(3).conf_state().learners, peers(&[3]));
     assert_eq!(network.node(3).applied_index(), index(12));
-    network.time_out_as_learner(3);
+    network.assert_no_campaign(3);
 }
 
 #[test]
@@ -187,12 +187,12 @@ fn learner_stays_learner_after_restart() {
     let mut network = network();
     network.crash(3);
     assert_eq!(network.node(3).conf_state().learners, peers(&[3]));
-    network.time_out_as_learner(3);
+    network.assert_no_campaign(3);
 }
 
 #[test]
 fn learner_acknowledges_appends() {
-    let mut node = lone(3, 1, with_learners(&[1, 2], &[3]));
+    let mut node = new_node(3, 1, with_learners(&[1, 2], &[3]));
     let body = crate::harness::append(position(0, 0), crate::harness::entries(&[1, 1]), 2);
     step(&mut node, 1, 1, body);
     let taken = take(&mut node);
@@ -202,9 +202,9 @@ fn learner_acknowledges_appends() {
 
 #[test]
 fn demoted_voter_does_not_campaign() {
-    let mut node = lone(1, 3, Restored::default());
+    let mut node = new_node(1, 3, Restored::default());
     node.apply_conf_change(&add_learner(1))
-        .expect("it can follow");
+        .expect("apply failed");
     node.campaign();
     assert_eq!(node.role(), Role::Follower);
 }
@@ -212,10 +212,10 @@ fn demoted_voter_does_not_campaign() {
 impl Network {
     /// Advances time by twice the maximum election timeout, and checks that the learner does not
     /// start an election.
-    fn time_out_as_learner(&mut self, id: u64) {
+    fn assert_no_campaign(&mut self, id: u64) {
         let term = self.node(id).term();
-        self.pass(id, 20);
-        self.pass(id, 20);
+        self.tick(id, 20);
+        self.tick(id, 20);
         assert_eq!(self.node(id).role(), Role::Follower);
         assert_eq!(self.node(id).term(), term);
     }
@@ -223,7 +223,7 @@ impl Network {
 
 #[test]
 fn learner_progress_is_marked_non_voting() {
-    let mut node = lone(1, 1, with_learners(&[1, 2], &[3]));
+    let mut node = new_node(1, 1, with_learners(&[1, 2], &[3]));
     elect(&mut node, &[2]);
     let voters: Vec<_> = node
         .progress()

@@ -5,9 +5,9 @@ use raft::{Config, ConfigError, Lease, RawNode, Restored};
 use types::raft::{MessageBody, ReadId, Role};
 
 use crate::harness::{
-    Network, add_learner, append, config, drain, elect, elect_and_commit, heartbeat_of,
-    heartbeat_response, matched, message, peer, position, read, request_vote, snapshot_body, start,
-    step, take, vote,
+    Network, add_learner, append, config, drain, elect, elect_and_commit, heartbeat_response,
+    heartbeat_with_round, matched, message, peer, position, read, request_vote, snapshot_body,
+    start, step, take, vote,
 };
 
 /// Peers withhold their votes for one second. The lease is 5% shorter to allow for clock drift.
@@ -31,12 +31,12 @@ fn node(id: u64) -> RawNode {
 }
 
 /// Returns the leader of term 1, with an unacknowledged first heartbeat round sent at `sent_us`.
-fn leader_with_a_round_at(sent_us: u64) -> RawNode {
+fn leader_with_round_at(sent_us: u64) -> RawNode {
     let mut node = node(1);
     elect_and_commit(&mut node, &[2, 3]);
     node.set_clock(sent_us);
     node.advance_ticks(1);
-    let beat = heartbeat_of(1, 1);
+    let beat = heartbeat_with_round(1, 1);
     assert_eq!(
         drain(&mut node),
         [message(1, 2, 1, beat.clone()), message(1, 3, 1, beat)]
@@ -45,23 +45,23 @@ fn leader_with_a_round_at(sent_us: u64) -> RawNode {
     node
 }
 
-fn reads_at(node: &mut RawNode, now_us: u64, id: u64) -> bool {
+fn serves_read_at(node: &mut RawNode, now_us: u64, id: u64) -> bool {
     node.set_clock(now_us);
-    node.read_index(ReadId(id)).expect("a leader");
+    node.read_index(ReadId(id)).expect("read failed");
     let reads = take(node).reads;
     assert!(reads.is_empty() || reads == [read(id, 1)]);
     !reads.is_empty()
 }
 
 /// Whether the peer responds to a higher-term vote request. It does not while protecting a lease.
-fn responds_to_vote_request(node: &mut RawNode, of: u64) -> bool {
-    step(node, 3, of, request_vote(position(9, of - 1)));
+fn responds_to_vote_request(node: &mut RawNode, term_num: u64) -> bool {
+    step(node, 3, term_num, request_vote(position(9, term_num - 1)));
     !drain(node).is_empty()
 }
 
 #[test]
 fn lease_starts_when_round_is_sent() {
-    let mut node = leader_with_a_round_at(5_000_000);
+    let mut node = leader_with_round_at(5_000_000);
     node.set_clock(5_400_000);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     assert_eq!(node.lease_until_us(), Some(5_000_000 + LEASE.duration_us));
@@ -69,10 +69,10 @@ fn lease_starts_when_round_is_sent() {
 
 #[test]
 fn read_within_lease_sends_no_messages() {
-    let mut node = leader_with_a_round_at(5_000_000);
+    let mut node = leader_with_round_at(5_000_000);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     node.set_clock(5_949_999);
-    node.read_index(ReadId(7)).expect("a leader");
+    node.read_index(ReadId(7)).expect("read failed");
     let taken = take(&mut node);
     assert_eq!(taken.reads, [read(7, 1)]);
     assert_eq!(taken.messages, []);
@@ -80,10 +80,10 @@ fn read_within_lease_sends_no_messages() {
 
 #[test]
 fn read_after_lease_expiry_waits_for_round() {
-    let mut node = leader_with_a_round_at(5_000_000);
+    let mut node = leader_with_round_at(5_000_000);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
-    assert!(reads_at(&mut node, 5_949_999, 1));
-    assert!(!reads_at(&mut node, 5_950_000, 2));
+    assert!(serves_read_at(&mut node, 5_949_999, 1));
+    assert!(!serves_read_at(&mut node, 5_950_000, 2));
     step(&mut node, 3, 1, heartbeat_response(1, 1, 2));
     assert_eq!(take(&mut node).reads, [read(2, 1)]);
     assert_eq!(node.lease_until_us(), Some(5_950_000 + LEASE.duration_us));
@@ -100,7 +100,7 @@ fn lease_uses_latest_round_acked_by_quorum() {
         assert_eq!(drain(&mut node).len(), 4);
         step(&mut node, 2, 1, heartbeat_response(1, 1, round));
     }
-    assert_eq!(node.lease_until_us(), None, "two of five");
+    assert_eq!(node.lease_until_us(), None, "two of five is no quorum");
     step(&mut node, 3, 1, heartbeat_response(1, 1, 1));
     assert_eq!(node.lease_until_us(), Some(5_000_000 + LEASE.duration_us));
     step(&mut node, 4, 1, heartbeat_response(1, 1, 2));
@@ -109,7 +109,7 @@ fn lease_uses_latest_round_acked_by_quorum() {
 
 #[test]
 fn late_response_does_not_shorten_lease() {
-    let mut node = leader_with_a_round_at(5_000_000);
+    let mut node = leader_with_round_at(5_000_000);
     node.set_clock(5_100_000);
     node.advance_ticks(1);
     drain(&mut node);
@@ -126,7 +126,7 @@ fn lease_read_waits_for_first_commit_in_term() {
     drain(&mut node);
     step(&mut node, 2, 1, heartbeat_response(0, 0, 1));
     assert!(node.lease_until_us().is_some());
-    node.read_index(ReadId(7)).expect("a leader");
+    node.read_index(ReadId(7)).expect("read failed");
     assert_eq!(take(&mut node).reads, []);
     step(&mut node, 2, 1, crate::harness::matched(1));
     assert_eq!(take(&mut node).reads, [read(7, 1)]);
@@ -134,14 +134,14 @@ fn lease_read_waits_for_first_commit_in_term() {
 
 #[test]
 fn follower_withholds_vote_for_full_period() {
-    for word in [
-        heartbeat_of(0, 1),
+    for body in [
+        heartbeat_with_round(0, 1),
         append(position(0, 0), vec![], 0),
         snapshot_body(position(5, 1), &[1, 2, 3]),
     ] {
         let mut node = node(2);
         node.set_clock(5_000_000);
-        step(&mut node, 1, 1, word);
+        step(&mut node, 1, 1, body);
         drain(&mut node);
         node.set_clock(5_999_999);
         assert!(!responds_to_vote_request(&mut node, 2));
@@ -154,27 +154,27 @@ fn follower_withholds_vote_for_full_period() {
 fn pre_vote_is_withheld_for_same_period() {
     let mut node = node(2);
     node.set_clock(5_000_000);
-    step(&mut node, 1, 1, heartbeat_of(0, 1));
+    step(&mut node, 1, 1, heartbeat_with_round(0, 1));
     drain(&mut node);
-    let ask = || MessageBody::PreVote {
+    let request = || MessageBody::PreVote {
         last: position(9, 1),
         commit: position(0, 0),
     };
     node.set_clock(5_999_999);
-    step(&mut node, 3, 2, ask());
+    step(&mut node, 3, 2, request());
     assert_eq!(drain(&mut node), []);
     node.set_clock(6_000_000);
-    step(&mut node, 3, 2, ask());
+    step(&mut node, 3, 2, request());
     assert_eq!(drain(&mut node).len(), 1);
 }
 
 #[test]
 fn stale_heartbeat_does_not_extend_withholding() {
     let mut node = node(2);
-    step(&mut node, 1, 4, heartbeat_of(0, 1));
+    step(&mut node, 1, 4, heartbeat_with_round(0, 1));
     drain(&mut node);
     node.set_clock(1_900_000);
-    step(&mut node, 3, 2, heartbeat_of(0, 1));
+    step(&mut node, 3, 2, heartbeat_with_round(0, 1));
     drain(&mut node);
     node.set_clock(2_000_000);
     assert!(responds_to_vote_request(&mut node, 5));
@@ -199,7 +199,7 @@ fn peer_withholds_vote_after_startup() {
 fn peer_does_not_campaign_while_withholding_vote() {
     let mut node = node(2);
     node.set_clock(5_000_000);
-    step(&mut node, 1, 1, heartbeat_of(0, 1));
+    step(&mut node, 1, 1, heartbeat_with_round(0, 1));
     drain(&mut node);
     node.set_clock(5_999_999);
     for _ in 0..10 {
@@ -219,7 +219,7 @@ fn peer_does_not_campaign_while_withholding_vote() {
 fn forget_leader_does_not_violate_lease() {
     let mut node = node(2);
     node.set_clock(5_000_000);
-    step(&mut node, 1, 1, heartbeat_of(0, 1));
+    step(&mut node, 1, 1, heartbeat_with_round(0, 1));
     drain(&mut node);
     node.forget_leader();
     assert!(!responds_to_vote_request(&mut node, 2));
@@ -227,70 +227,77 @@ fn forget_leader_does_not_violate_lease() {
 
 #[test]
 fn clock_never_moves_backward() {
-    let mut node = leader_with_a_round_at(5_000_000);
+    let mut node = leader_with_round_at(5_000_000);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
-    assert!(!reads_at(&mut node, 6_000_000, 1));
-    assert!(!reads_at(&mut node, 5_500_000, 2), "it is still past");
+    assert!(!serves_read_at(&mut node, 6_000_000, 1));
+    assert!(
+        !serves_read_at(&mut node, 5_500_000, 2),
+        "the lease stays expired"
+    );
 }
 
 #[test]
 fn transfer_disables_lease_for_rest_of_term() {
-    let mut node = leader_with_a_round_at(5_000_000);
+    let mut node = leader_with_round_at(5_000_000);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
-    assert!(reads_at(&mut node, 5_100_000, 1));
-    node.transfer_leader(peer(2)).expect("a voter");
+    assert!(serves_read_at(&mut node, 5_100_000, 1));
+    node.transfer_leader(peer(2)).expect("transfer failed");
     let body = MessageBody::TimeoutNow;
     assert!(drain(&mut node).contains(&message(1, 2, 1, body)));
     assert_eq!(node.lease_until_us(), None);
-    assert!(!reads_at(&mut node, 5_200_000, 2));
+    assert!(!serves_read_at(&mut node, 5_200_000, 2));
     // The transfer is canceled, but peer 2 may already have received `TimeoutNow`.
-    node.transfer_leader(peer(1)).expect("a voter");
+    node.transfer_leader(peer(1)).expect("transfer failed");
     node.advance_ticks(1);
     drain(&mut node);
     step(&mut node, 3, 1, heartbeat_response(1, 1, 3));
-    assert_eq!(take(&mut node).reads, [read(2, 1)], "by a round");
+    assert_eq!(
+        take(&mut node).reads,
+        [read(2, 1)],
+        "confirmed by a heartbeat round"
+    );
     assert_eq!(node.lease_until_us(), None);
-    assert!(!reads_at(&mut node, 5_300_000, 3));
+    assert!(!serves_read_at(&mut node, 5_300_000, 3));
 }
 
 #[test]
 fn lease_is_kept_while_transferee_catches_up() {
-    let mut node = leader_with_a_round_at(5_000_000);
+    let mut node = leader_with_round_at(5_000_000);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     node.propose("3 does not have this".into())
-        .expect("a leader");
+        .expect("propose failed");
     drain(&mut node);
-    node.transfer_leader(peer(3)).expect("a voter");
-    assert!(reads_at(&mut node, 5_100_000, 1));
+    node.transfer_leader(peer(3)).expect("transfer failed");
+    assert!(serves_read_at(&mut node, 5_100_000, 1));
 }
 
 #[test]
 fn transfer_election_bypasses_lease() {
     let mut target = node(2);
     target.set_clock(5_000_000);
-    step(&mut target, 1, 1, heartbeat_of(0, 1));
+    step(&mut target, 1, 1, heartbeat_with_round(0, 1));
     drain(&mut target);
     step(&mut target, 1, 1, MessageBody::TimeoutNow);
     assert_eq!(target.role(), Role::Candidate);
     let request = drain(&mut target)[1].clone();
     let mut voter = node(3);
     voter.set_clock(5_000_000);
-    step(&mut voter, 1, 1, heartbeat_of(0, 1));
+    step(&mut voter, 1, 1, heartbeat_with_round(0, 1));
     drain(&mut voter);
-    voter.step(request).expect("a valid message");
+    voter.step(request).expect("step failed");
     assert_eq!(drain(&mut voter), [message(3, 2, 2, vote(true))]);
 }
 
 #[test]
 fn membership_change_suspends_lease_until_next_round() {
-    let mut node = leader_with_a_round_at(5_000_000);
+    let mut node = leader_with_round_at(5_000_000);
     node.set_clock(5_100_000);
     node.advance_ticks(1);
     drain(&mut node);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     assert!(node.lease_until_us().is_some());
     node.apply_conf_change(&add_learner(4))
-        .expect("it can follow");
+        .expect("apply failed");
     assert_eq!(node.lease_until_us(), None);
     // Round 2 was sent before the change. It must not confirm a lease with the new voters.
     step(&mut node, 2, 1, heartbeat_response(1, 1, 2));
@@ -304,7 +311,7 @@ fn membership_change_suspends_lease_until_next_round() {
 
 #[test]
 fn lease_does_not_carry_over_to_next_term() {
-    let mut node = leader_with_a_round_at(5_000_000);
+    let mut node = leader_with_round_at(5_000_000);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     assert!(node.lease_until_us().is_some());
     step(&mut node, 3, 2, request_vote(position(9, 1)));
@@ -335,7 +342,7 @@ fn single_voter_gets_lease_without_responses() {
 
 #[test]
 fn oldest_unacked_rounds_are_dropped() {
-    let mut node = leader_with_a_round_at(5_000_000);
+    let mut node = leader_with_round_at(5_000_000);
     for round in 2..200 {
         node.set_clock(5_000_000 + round);
         node.advance_ticks(1);
@@ -352,7 +359,7 @@ fn oldest_unacked_rounds_are_dropped() {
 #[test]
 fn lease_enables_quorum_check_in_every_preset() {
     for preset in types::raft::Preset::ALL {
-        let mut config = with_lease(crate::harness::config_as(preset, 1, 5));
+        let mut config = with_lease(crate::harness::preset_config(preset, 1, 5));
         config.pre_vote = false;
         let mut node = start(config, Restored::default());
         node.set_clock(LEASE.refusal_us);
@@ -374,14 +381,14 @@ fn lease_longer_than_refusal_period_is_rejected() {
         duration_us: 1_000_001,
         refusal_us: 1_000_000,
     };
-    let refused = RawNode::new(
+    let result = RawNode::new(
         Config {
             lease: Some(lease),
             ..config(1, 3)
         },
         Restored::default(),
     );
-    assert_eq!(refused.err(), Some(ConfigError::LeaseTooLong { lease }));
+    assert_eq!(result.err(), Some(ConfigError::LeaseTooLong { lease }));
 }
 
 /// No other leader can be elected while the old leader holds a lease, however often the other peers
@@ -397,7 +404,7 @@ fn no_leader_is_elected_during_lease() {
     set_all(&mut network, LEASE.refusal_us);
     network.campaign(1);
     network.send_heartbeats(1);
-    let until_us = network.node(1).lease_until_us().expect("a lease");
+    let until_us = network.node(1).lease_until_us().expect("no lease");
     network.isolate(1);
     let mut now_us = LEASE.refusal_us;
     while network.node(2).role() != Role::Leader {

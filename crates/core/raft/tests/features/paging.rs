@@ -5,11 +5,11 @@ use raft::{Config, Limits, ProposeError, RawNode, Ready, Restored};
 use types::raft::{Entry, MessageKind, ReadId, Role};
 
 use crate::harness::{
-    Network, append, config, drain, elect_and_commit, hard_state, index, lone, position, read,
+    Network, append, config, drain, elect_and_commit, hard_state, index, new_node, position, read,
     remove, restored_with, start, step, take,
 };
 
-fn paged(committed_bytes: usize) -> Config {
+fn paged_config(committed_bytes: usize) -> Config {
     Config {
         limits: Limits {
             committed_bytes,
@@ -19,24 +19,24 @@ fn paged(committed_bytes: usize) -> Config {
     }
 }
 
-fn entries_of(sizes: &[usize]) -> Vec<Entry> {
-    let of = |(entry, &size): (Entry, &usize)| Entry {
+fn entries_with_sizes(sizes: &[usize]) -> Vec<Entry> {
+    let with_size = |(entry, &size): (Entry, &usize)| Entry {
         data: Bytes::from(vec![0; size]),
         ..entry
     };
     let terms = vec![1; sizes.len()];
     let entries = crate::harness::entries(&terms).into_iter();
-    entries.zip(sizes).map(of).collect()
+    entries.zip(sizes).map(with_size).collect()
 }
 
 /// Returns a peer with committed but unapplied entries of the given sizes.
 fn with_committed(sizes: &[usize], committed_bytes: usize) -> RawNode {
     let count = sizes.len() as u64;
     let restored = Restored {
-        entries: entries_of(sizes),
+        entries: entries_with_sizes(sizes),
         ..restored_with(hard_state(1, 0, count), &[])
     };
-    start(paged(committed_bytes), restored)
+    start(paged_config(committed_bytes), restored)
 }
 
 fn pages(node: &mut RawNode) -> Vec<Vec<u64>> {
@@ -73,14 +73,14 @@ fn next_page_does_not_wait_for_apply() {
     node.applied(index(2));
     node.applied(index(3));
     node.applied(index(1));
-    assert_eq!(node.applied_index(), index(3), "it never falls");
+    assert_eq!(node.applied_index(), index(3), "must not decrease");
 }
 
 #[test]
 fn restart_resumes_after_applied_index() {
     let mut restored = restored_with(hard_state(1, 0, 4), &[1, 1, 1, 1]);
     restored.applied = index(2);
-    let mut node = lone(1, 1, restored);
+    let mut node = new_node(1, 1, restored);
     assert_eq!(pages(&mut node), [[3, 4]]);
 }
 
@@ -112,7 +112,7 @@ mod async_apply {
         let mut network = Network::new(3);
         network.campaign(1);
         for id in 1..=3 {
-            network.member(id).applies_later = true;
+            network.member(id).defers_apply = true;
         }
         for _ in 0..5 {
             network.propose(1, "some data");
@@ -126,10 +126,10 @@ mod async_apply {
 
     #[test]
     fn multiple_readys_can_be_applied_together() {
-        let mut node = lone(1, 1, Restored::default());
+        let mut node = new_node(1, 1, Restored::default());
         elect_and_commit(&mut node, &[]);
         for _ in 0..3 {
-            node.propose("some data".into()).expect("a leader");
+            node.propose("some data".into()).expect("propose failed");
             while let Some(ready) = node.ready() {
                 node.persisted(ready.number);
             }
@@ -141,28 +141,28 @@ mod async_apply {
 
     #[test]
     fn unpersisted_entries_are_not_applied() {
-        let mut node = lone(2, 3, Restored::default());
+        let mut node = new_node(2, 3, Restored::default());
         let entries = crate::harness::entries(&[1, 1]);
         step(&mut node, 1, 1, append(position(0, 0), entries.clone(), 2));
-        let ready = node.ready().expect("entries");
+        let ready = node.ready().expect("no Ready");
         assert_eq!(node.commit(), index(2));
         assert_eq!(ready.committed, []);
         node.persisted(ready.number);
-        let ready = node.ready().expect("entries to apply");
+        let ready = node.ready().expect("no Ready");
         assert_eq!(ready.committed, entries);
     }
 
     #[test]
     fn persisted_entries_apply_while_later_writes_pend() {
-        let mut node = lone(2, 3, Restored::default());
+        let mut node = new_node(2, 3, Restored::default());
         let entries = crate::harness::entries(&[1, 1]);
         let (first, second) = (entries[..1].to_vec(), entries[1..].to_vec());
         step(&mut node, 1, 1, append(position(0, 0), first.clone(), 2));
-        let written = node.ready().expect("entries");
+        let written = node.ready().expect("no Ready");
         step(&mut node, 1, 1, append(position(1, 1), second, 2));
-        node.ready().expect("entries");
+        node.ready().expect("no Ready");
         node.persisted(written.number);
-        let ready = node.ready().expect("entries to apply");
+        let ready = node.ready().expect("no Ready");
         assert_eq!(ready.committed, first);
     }
 
@@ -170,11 +170,11 @@ mod async_apply {
     fn next_conf_change_waits_for_apply() {
         let mut network = Network::new(3);
         network.campaign(1);
-        network.member(1).applies_later = true;
+        network.member(1).defers_apply = true;
         network.change(1, &remove(3));
-        let refused = network.node_mut(1).propose_conf_change(&remove(2));
+        let result = network.node_mut(1).propose_conf_change(&remove(2));
         let index = index(2);
-        assert_eq!(refused, Err(ProposeError::ChangePending { index }));
+        assert_eq!(result, Err(ProposeError::ChangePending { index }));
         network.apply(1);
         let node = network.node_mut(1);
         assert!(node.propose_conf_change(&remove(2)).is_ok());
@@ -184,7 +184,7 @@ mod async_apply {
     fn unapplied_entries_cannot_be_compacted() {
         let mut network = Network::new(3);
         network.campaign(1);
-        network.member(1).applies_later = true;
+        network.member(1).defers_apply = true;
         network.propose(1, "some data");
         assert!(network.node_mut(1).compact(index(2)).is_err());
         network.apply(1);
@@ -195,7 +195,7 @@ mod async_apply {
     fn read_can_be_confirmed_before_apply() {
         let mut network = Network::new(3);
         network.campaign(1);
-        network.member(1).applies_later = true;
+        network.member(1).defers_apply = true;
         network.propose(1, "some data");
         network.read(1, 7);
         assert_eq!(network.member(1).reads, [read(7, 2)]);
@@ -206,11 +206,14 @@ mod async_apply {
     fn peer_with_lagging_apply_can_lead() {
         let mut network = Network::new(3);
         network.campaign(1);
-        network.member(2).applies_later = true;
+        network.member(2).defers_apply = true;
         network.propose(1, "some data");
         network.campaign(2);
         assert_eq!(network.node(2).role(), Role::Leader);
-        network.node_mut(2).read_index(ReadId(1)).expect("a leader");
+        network
+            .node_mut(2)
+            .read_index(ReadId(1))
+            .expect("read failed");
         network.settle();
         assert_eq!(network.member(2).reads, [read(1, 3)]);
         network.apply(2);
@@ -221,14 +224,14 @@ mod async_apply {
     #[test]
     #[should_panic(expected = "cannot be applied")]
     fn applied_panics_on_unreturned_index() {
-        let mut node = lone(1, 1, Restored::default());
+        let mut node = new_node(1, 1, Restored::default());
         node.applied(index(1));
     }
 
     #[test]
     fn apply_only_ready_needs_no_persist() {
         let mut node = with_committed(&[1], 9);
-        let ready = node.ready().expect("an entry to apply");
+        let ready = node.ready().expect("no Ready");
         assert!(!ready.must_persist());
         assert_eq!(take(&mut node).committed, []);
         assert_eq!(drain(&mut node), []);

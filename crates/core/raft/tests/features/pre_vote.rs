@@ -24,7 +24,7 @@ fn network() -> Network {
     Network::with(3, with_pre_vote)
 }
 
-fn ask(last: (u64, u64)) -> MessageBody {
+fn pre_vote_request(last: (u64, u64)) -> MessageBody {
     MessageBody::PreVote {
         last: position(last.0, last.1),
         commit: position(0, 0),
@@ -35,11 +35,11 @@ fn ask(last: (u64, u64)) -> MessageBody {
 fn step_without_state_change(
     node: &mut RawNode,
     from: u64,
-    of: u64,
+    term_num: u64,
     body: MessageBody,
 ) -> Vec<Message> {
     let before = (node.role(), node.hard_state(), node.leader());
-    step(node, from, of, body);
+    step(node, from, term_num, body);
     assert_eq!((node.role(), node.hard_state(), node.leader()), before);
     drain(node)
 }
@@ -50,13 +50,16 @@ fn pre_candidate_does_not_increment_term() {
     node.campaign();
     assert_eq!((node.role(), node.term()), (Role::PreCandidate, term(2)));
     assert_eq!(node.hard_state().vote, None);
-    let ready = node.ready().expect("questions");
+    let ready = node.ready().expect("no Ready");
     // A pre-vote request is not binding, so it needs no disk write.
     assert!(!ready.must_persist());
     assert_eq!(ready.hard_state, None);
     assert_eq!(
         ready.messages,
-        [message(1, 2, 3, ask((2, 2))), message(1, 3, 3, ask((2, 2))),],
+        [
+            message(1, 2, 3, pre_vote_request((2, 2))),
+            message(1, 3, 3, pre_vote_request((2, 2))),
+        ],
     );
 }
 
@@ -64,37 +67,41 @@ fn pre_candidate_does_not_increment_term() {
 fn granted_pre_vote_is_not_binding() {
     let mut voter = node(1, restored_with(hard_state(4, 3, 0), &[1, 2]));
     // Two candidates request a pre-vote for the same term, and both are granted.
-    for asker in [2, 3] {
-        let answer = step_without_state_change(&mut voter, asker, 7, ask((2, 2)));
-        assert_eq!(answer, [message(1, asker, 7, pre_vote(true))]);
+    for candidate in [2, 3] {
+        let response =
+            step_without_state_change(&mut voter, candidate, 7, pre_vote_request((2, 2)));
+        assert_eq!(response, [message(1, candidate, 7, pre_vote(true))]);
     }
 }
 
 #[test]
 fn pre_vote_for_shorter_log_is_rejected() {
     let mut voter = node(1, restored(&[1, 2]));
-    let answer = step_without_state_change(&mut voter, 2, 7, ask((1, 2)));
-    assert_eq!(answer, [message(1, 2, 6, pre_vote(false))]);
+    let response = step_without_state_change(&mut voter, 2, 7, pre_vote_request((1, 2)));
+    assert_eq!(response, [message(1, 2, 6, pre_vote(false))]);
 }
 
 #[test]
 fn stale_pre_vote_gets_current_term() {
     let mut voter = node(1, restored_with(hard_state(5, 0, 0), &[]));
-    let answer = step_without_state_change(&mut voter, 2, 3, ask((9, 2)));
-    assert_eq!(answer, [message(1, 2, 5, pre_vote(false))]);
-    let mut asker = node(2, restored_with(hard_state(2, 0, 0), &[]));
-    asker.campaign();
-    drain(&mut asker);
-    step(&mut asker, 1, 5, pre_vote(false));
-    assert_eq!((asker.role(), asker.term()), (Role::Follower, term(5)));
+    let response = step_without_state_change(&mut voter, 2, 3, pre_vote_request((9, 2)));
+    assert_eq!(response, [message(1, 2, 5, pre_vote(false))]);
+    let mut candidate = node(2, restored_with(hard_state(2, 0, 0), &[]));
+    candidate.campaign();
+    drain(&mut candidate);
+    step(&mut candidate, 1, 5, pre_vote(false));
+    assert_eq!(
+        (candidate.role(), candidate.term()),
+        (Role::Follower, term(5))
+    );
 }
 
 #[test]
 fn same_term_pre_vote_follows_vote_rules() {
     let mut voter = node(1, restored_with(hard_state(5, 3, 0), &[]));
-    let to_another = step_without_state_change(&mut voter, 2, 5, ask((9, 4)));
+    let to_another = step_without_state_change(&mut voter, 2, 5, pre_vote_request((9, 4)));
     assert_eq!(to_another, [message(1, 2, 5, pre_vote(false))]);
-    let to_the_same = step_without_state_change(&mut voter, 3, 5, ask((9, 4)));
+    let to_the_same = step_without_state_change(&mut voter, 3, 5, pre_vote_request((9, 4)));
     assert_eq!(to_the_same, [message(1, 3, 5, pre_vote(true))]);
 }
 
@@ -254,7 +261,7 @@ fn split_vote_after_pre_vote_resolves_next_term() {
 
 /// Returns a network with pre-vote enabled, in which peer 3 has a shorter log and is in term 4,
 /// while the others are in term 1.
-fn with_a_high_term_on_a_short_log() -> Network {
+fn with_high_term_short_log() -> Network {
     let starts = vec![
         (with_pre_vote(config(1, 3)), restored(&[1, 1])),
         (with_pre_vote(config(2, 3)), restored(&[1, 1])),
@@ -263,12 +270,12 @@ fn with_a_high_term_on_a_short_log() -> Network {
             restored_with(hard_state(4, 3, 0), &[1]),
         ),
     ];
-    Network::of(starts)
+    Network::from_starts(starts)
 }
 
 #[test]
 fn lower_term_peer_with_better_log_wins_on_retry() {
-    let mut network = with_a_high_term_on_a_short_log();
+    let mut network = with_high_term_short_log();
     network.isolate(1);
     // Peer 2 needs the vote of peer 3. But its pre-vote request is for term 2, and peer 3 is
     // already in term 4.
@@ -278,7 +285,7 @@ fn lower_term_peer_with_better_log_wins_on_retry() {
         (Role::Follower, 4)
     );
     network.campaign(3);
-    assert_ne!(network.node(3).role(), Role::Leader, "its log is shorter");
+    assert_ne!(network.node(3).role(), Role::Leader, "log is too short");
     network.campaign(2);
     assert_eq!(network.node(2).role(), Role::Leader);
     assert_eq!(network.node(2).term(), term(5));
@@ -287,7 +294,7 @@ fn lower_term_peer_with_better_log_wins_on_retry() {
 
 #[test]
 fn stuck_higher_term_pre_candidate_can_rejoin() {
-    let mut network = with_a_high_term_on_a_short_log();
+    let mut network = with_high_term_short_log();
     network.isolate(3);
     network.campaign(1);
     assert_eq!(network.terms(), [2, 2, 4]);
@@ -299,7 +306,11 @@ fn stuck_higher_term_pre_candidate_can_rejoin() {
     network.campaign(3);
     assert_ne!(network.node(3).role(), Role::Leader);
     network.send_heartbeats(1);
-    assert_eq!(network.node(1).term(), term(4), "it learned the term");
+    assert_eq!(
+        network.node(1).term(),
+        term(4),
+        "leader adopts the higher term"
+    );
     network.campaign(1);
     assert_eq!(network.node(1).role(), Role::Leader);
     assert_eq!(network.node(3).leader(), Some(peer(1)));
@@ -308,15 +319,15 @@ fn stuck_higher_term_pre_candidate_can_rejoin() {
 
 #[test]
 fn mixed_pre_vote_group_elects_leader() {
-    let mut network = Network::of(vec![
+    let mut network = Network::from_starts(vec![
         (with_pre_vote(config(1, 3)), Restored::default()),
         (with_pre_vote(config(2, 3)), Restored::default()),
         (config(3, 3), Restored::default()),
     ]);
-    for (id, of) in [(1, 1), (3, 2), (2, 3)] {
+    for (id, term_num) in [(1, 1), (3, 2), (2, 3)] {
         network.campaign(id);
         assert_eq!(network.node(id).role(), Role::Leader);
-        assert_eq!(network.node(id).term(), term(of));
+        assert_eq!(network.node(id).term(), term(term_num));
     }
     assert_eq!(network.commits(), [3; 3]);
 }
@@ -350,10 +361,10 @@ fn leader_responds_to_pre_vote_without_stepping_down() {
     step(&mut leader, 2, 1, vote(true));
     drain(&mut leader);
     assert_eq!(leader.role(), Role::Leader);
-    let answer = step_without_state_change(&mut leader, 3, 2, ask((0, 0)));
-    assert_eq!(answer, [message(1, 3, 1, pre_vote(false))]);
-    let answer = step_without_state_change(&mut leader, 3, 2, ask((1, 1)));
-    assert_eq!(answer, [message(1, 3, 2, pre_vote(true))]);
+    let response = step_without_state_change(&mut leader, 3, 2, pre_vote_request((0, 0)));
+    assert_eq!(response, [message(1, 3, 1, pre_vote(false))]);
+    let response = step_without_state_change(&mut leader, 3, 2, pre_vote_request((1, 1)));
+    assert_eq!(response, [message(1, 3, 2, pre_vote(true))]);
 }
 
 #[test]
@@ -367,8 +378,8 @@ fn candidate_timeout_restarts_pre_vote() {
     let ticks = node.ticks_to_deadline();
     node.advance_ticks(ticks);
     assert_eq!((node.role(), node.term()), (Role::PreCandidate, term(1)));
-    let asked: Vec<_> = drain(&mut node).into_iter().map(|m| m.term).collect();
-    assert_eq!(asked, [term(2); 2]);
+    let terms: Vec<_> = drain(&mut node).into_iter().map(|m| m.term).collect();
+    assert_eq!(terms, [term(2); 2]);
     assert_eq!(node.commit(), index(0));
 }
 

@@ -5,29 +5,29 @@ use raft::{Config, ConfigError, Limits, RawNode, Restored};
 use types::raft::{Message, MessageBody, MessageKind, Preset, Role};
 
 use crate::harness::{
-    Network, append, config, config_as, drain, elect, elect_and_commit, entry, heartbeat, index,
-    log_terms, matched, message, no_op, position, pre_vote, rejected, restored, start, step, take,
-    term,
+    Network, append, config, drain, elect, elect_and_commit, entry, heartbeat, index, log_terms,
+    matched, message, no_op, position, pre_vote, preset_config, rejected, restored, start, step,
+    take, term,
 };
 
-fn lone(preset: Preset, restored: Restored) -> RawNode {
-    start(config_as(preset, 1, 3), restored)
+fn new_node(preset: Preset, restored: Restored) -> RawNode {
+    start(preset_config(preset, 1, 3), restored)
 }
 
 fn network(preset: Preset) -> Network {
-    let starts = (1..=3).map(|id| (config_as(preset, id, 3), Restored::default()));
-    Network::of(starts.collect())
+    let starts = (1..=3).map(|id| (preset_config(preset, id, 3), Restored::default()));
+    Network::from_starts(starts.collect())
 }
 
-fn to_2(messages: Vec<Message>) -> Vec<MessageBody> {
+fn sent_to_2(messages: Vec<Message>) -> Vec<MessageBody> {
     let to_2 = messages.into_iter().filter(|m| m.to.get() == 2);
     to_2.map(|m| m.body).collect()
 }
 
 #[test]
 fn presets_set_expected_options() {
-    let of = |preset| {
-        let config = config_as(preset, 1, 3);
+    let options = |preset| {
+        let config = preset_config(preset, 1, 3);
         assert!(config.lease.is_none(), "{preset:?}");
         (
             config.no_op_on_election,
@@ -37,9 +37,9 @@ fn presets_set_expected_options() {
             config.step_down_on_removal,
         )
     };
-    assert_eq!(of(Preset::TinyKv), (true, false, false, false, false));
-    assert_eq!(of(Preset::Mit6824), (false, true, false, false, false));
-    assert_eq!(of(Preset::Etcd), (true, false, true, true, true));
+    assert_eq!(options(Preset::TinyKv), (true, false, false, false, false));
+    assert_eq!(options(Preset::Mit6824), (false, true, false, false, false));
+    assert_eq!(options(Preset::Etcd), (true, false, true, true, true));
 }
 
 #[test]
@@ -67,26 +67,26 @@ mod tinykv {
 
     #[test]
     fn new_leader_appends_no_op() {
-        let mut node = lone(Preset::TinyKv, restored(&[1]));
+        let mut node = new_node(Preset::TinyKv, restored(&[1]));
         elect(&mut node, &[2]);
         assert_eq!(node.log().entry(index(2)), Some(&no_op(2, 2)));
     }
 
     #[test]
     fn heartbeat_does_not_check_log() {
-        let mut node = lone(Preset::TinyKv, Restored::default());
+        let mut node = new_node(Preset::TinyKv, Restored::default());
         elect_and_commit(&mut node, &[2]);
         node.advance_ticks(1);
-        assert_eq!(to_2(drain(&mut node)), [heartbeat(1)]);
+        assert_eq!(sent_to_2(drain(&mut node)), [heartbeat(1)]);
     }
 
     #[test]
     fn heartbeat_to_unmatched_peer_has_zero_commit() {
-        let mut node = lone(Preset::TinyKv, Restored::default());
+        let mut node = new_node(Preset::TinyKv, Restored::default());
         elect_and_commit(&mut node, &[3]);
         assert_eq!(node.commit(), index(1));
         node.advance_ticks(1);
-        assert_eq!(to_2(drain(&mut node)), [heartbeat(0)]);
+        assert_eq!(sent_to_2(drain(&mut node)), [heartbeat(0)]);
     }
 
     #[test]
@@ -95,7 +95,7 @@ mod tinykv {
         network.campaign(1);
         network.isolate(1);
         for _ in 0..100 {
-            network.pass(1, 1);
+            network.tick(1, 1);
         }
         assert_eq!(network.node(1).role(), Role::Leader);
     }
@@ -119,33 +119,33 @@ mod mit6824 {
 
     #[test]
     fn new_leader_sends_append_immediately() {
-        let mut node = lone(Preset::Mit6824, restored(&[1, 1]));
+        let mut node = new_node(Preset::Mit6824, restored(&[1, 1]));
         elect(&mut node, &[2]);
-        let sent = to_2(drain(&mut node));
+        let sent = sent_to_2(drain(&mut node));
         assert_eq!(sent, [append(position(2, 1), vec![], 0)]);
     }
 
     #[test]
     fn heartbeat_is_empty_append() {
-        let mut node = lone(Preset::Mit6824, restored(&[1, 1]));
+        let mut node = new_node(Preset::Mit6824, restored(&[1, 1]));
         elect(&mut node, &[2]);
         drain(&mut node);
         step(&mut node, 2, 2, matched(2));
         drain(&mut node);
         node.advance_ticks(1);
-        let sent = to_2(drain(&mut node));
+        let sent = sent_to_2(drain(&mut node));
         assert_eq!(sent, [append(position(2, 1), vec![], 0)]);
     }
 
     #[test]
     fn heartbeat_detects_and_repairs_log_mismatch() {
-        let mut node = lone(Preset::Mit6824, restored(&[1, 1]));
+        let mut node = new_node(Preset::Mit6824, restored(&[1, 1]));
         elect(&mut node, &[3]);
         drain(&mut node);
         node.advance_ticks(1);
         drain(&mut node);
         step(&mut node, 2, 2, rejected(2, position(1, 1)));
-        let sent = to_2(drain(&mut node));
+        let sent = sent_to_2(drain(&mut node));
         assert_eq!(sent, [append(position(1, 1), vec![entry(2, 1)], 0)]);
     }
 
@@ -178,7 +178,10 @@ mod mit6824 {
         // The course gives all commands to the leader at once.
         for _ in 0..12 {
             let command = Bytes::from_static(b"a command");
-            network.node_mut(1).propose(command).expect("a leader");
+            network
+                .node_mut(1)
+                .propose(command)
+                .expect("propose failed");
         }
         network.settle();
         let commands = calls(&network) - election;
@@ -197,10 +200,10 @@ mod mit6824 {
                 in_flight_appends: 2,
                 ..Limits::default()
             };
-            let config = config_as(Preset::Mit6824, id, 3);
+            let config = preset_config(Preset::Mit6824, id, 3);
             (Config { limits, ..config }, Restored::default())
         });
-        let mut network = Network::of(starts.collect());
+        let mut network = Network::from_starts(starts.collect());
         network.campaign(1);
         network.isolate(3);
         for _ in 0..10 {
@@ -235,12 +238,12 @@ mod mit6824 {
             network.propose(1, "some data");
         }
         network.compact(1);
-        network.member(1).makes_snapshots = false;
+        network.member(1).auto_snapshot = false;
         network.heal();
         network.send_heartbeats(1);
         network.send_heartbeats(1);
-        assert!(network.member(1).wanted.len() >= 2);
-        network.member(1).makes_snapshots = true;
+        assert!(network.member(1).snapshot_requests.len() >= 2);
+        network.member(1).auto_snapshot = true;
         network.send_heartbeats(1);
         network.send_heartbeats(1);
         assert_eq!(network.commits(), [5; 3]);
@@ -248,21 +251,21 @@ mod mit6824 {
 
     #[test]
     fn compaction_during_snapshot_requests_no_other() {
-        let mut node = lone(Preset::Mit6824, restored(&[1, 1]));
+        let mut node = new_node(Preset::Mit6824, restored(&[1, 1]));
         elect(&mut node, &[2, 3]);
-        node.propose("some data".into()).expect("a leader");
+        node.propose("some data".into()).expect("propose failed");
         drain(&mut node);
         step(&mut node, 3, 2, matched(3));
         drain(&mut node);
-        node.compact(index(2)).expect("it is applied");
+        node.compact(index(2)).expect("compact failed");
         step(&mut node, 2, 2, rejected(2, position(0, 0)));
         assert_eq!(take(&mut node).snapshots_wanted.len(), 1);
         let last = position(2, 1);
         let snapshot = crate::harness::snapshot(last, &[1, 2, 3]);
         node.send_snapshot(types::id::PeerId::new(2), snapshot)
-            .expect("it is wanted");
+            .expect("send failed");
         drain(&mut node);
-        node.compact(index(3)).expect("it is applied");
+        node.compact(index(3)).expect("compact failed");
         node.advance_ticks(1);
         assert_eq!(take(&mut node).snapshots_wanted, []);
     }
@@ -273,7 +276,7 @@ mod etcd {
 
     #[test]
     fn term_increases_only_after_pre_vote() {
-        let mut node = lone(Preset::Etcd, Restored::default());
+        let mut node = new_node(Preset::Etcd, Restored::default());
         node.campaign();
         assert_eq!(node.role(), Role::PreCandidate);
         drain(&mut node);
@@ -287,7 +290,7 @@ mod etcd {
         network.campaign(1);
         network.isolate(1);
         for _ in 0..20 {
-            network.pass(1, 1);
+            network.tick(1, 1);
         }
         assert_eq!(network.node(1).role(), Role::Follower);
     }
@@ -313,14 +316,14 @@ fn zero_append_limits_are_rejected() {
             ..Limits::default()
         },
     ] {
-        let refused = RawNode::new(
+        let result = RawNode::new(
             Config {
                 limits,
                 ..config(1, 3)
             },
             Restored::default(),
         );
-        assert_eq!(refused.err(), Some(ConfigError::NothingInFlight));
+        assert_eq!(result.err(), Some(ConfigError::ZeroAppendLimit));
     }
 }
 

@@ -15,21 +15,21 @@ use rand_xoshiro::Xoshiro256StarStar;
 use types::id::PeerId;
 use types::raft::{ConfChange, Preset, ReadId, Role, SingleChange, Transition};
 
-use crate::harness::{Network, change, config_as, peer};
+use crate::harness::{Network, change, peer, preset_config};
 
 const PEERS: u64 = 5;
 const STEPS: u32 = 3_000;
 const TICK_US: u64 = 100_000;
 
 /// The fastest clock runs 1/25 faster than the slowest.
-const DRIFT: u64 = 25;
+const DRIFT_DIVISOR: u64 = 25;
 
 struct RandomFaults<O: Instrumentation> {
     network: Network<O>,
-    random: Xoshiro256StarStar,
+    rng: Xoshiro256StarStar,
     /// For each read, the highest commit index of any peer when the read started.
-    asked: BTreeMap<u64, u64>,
-    answered: usize,
+    min_read_index: BTreeMap<u64, u64>,
+    confirmed_reads: usize,
     /// The number of reads already checked, per peer.
     seen: BTreeMap<u64, usize>,
     now_us: u64,
@@ -40,7 +40,7 @@ impl<O: Instrumentation> RandomFaults<O> {
         seed: u64,
         preset: Preset,
         instrumentation: O,
-        alter: impl Fn(Config) -> Config,
+        configure: impl Fn(Config) -> Config,
     ) -> Self {
         let start = |id: u64| {
             let limits = Limits {
@@ -54,40 +54,40 @@ impl<O: Instrumentation> RandomFaults<O> {
                 // Otherwise the host would have to destroy a removed leader.
                 step_down_on_removal: true,
                 seed: seed.wrapping_mul(31) + id,
-                ..config_as(preset, id, 3)
+                ..preset_config(preset, id, 3)
             };
-            (alter(config), Restored::default())
+            (configure(config), Restored::default())
         };
         Self {
             network: Network::instrumented((1..=PEERS).map(start).collect(), instrumentation),
-            random: Xoshiro256StarStar::seed_from_u64(seed),
-            asked: BTreeMap::new(),
-            answered: 0,
+            rng: Xoshiro256StarStar::seed_from_u64(seed),
+            min_read_index: BTreeMap::new(),
+            confirmed_reads: 0,
             seen: BTreeMap::new(),
             now_us: 0,
         }
     }
 
-    fn below(&mut self, bound: u64) -> u64 {
-        self.random.next_u64() % bound
+    fn random_below(&mut self, bound: u64) -> u64 {
+        self.rng.next_u64() % bound
     }
 
     fn any_peer(&mut self) -> u64 {
-        1 + self.below(PEERS)
+        1 + self.random_below(PEERS)
     }
 
     /// A leader, or any peer if there is none.
     fn leader(&mut self) -> u64 {
         let any = self.any_peer();
-        let leads = |id: &u64| self.network.node(*id).role() == Role::Leader;
-        let after = (any..=PEERS).chain(1..any).find(leads);
+        let is_leader = |id: &u64| self.network.node(*id).role() == Role::Leader;
+        let after = (any..=PEERS).chain(1..any).find(is_leader);
         after.unwrap_or(any)
     }
 
     /// Performs one random event.
     fn step(&mut self) {
         let (id, leader) = (self.any_peer(), self.leader());
-        match self.below(1_000) {
+        match self.random_below(1_000) {
             0..=549 => self.deliver(),
             550..=669 => self.tick(id, 1),
             670..=739 => self.propose(leader),
@@ -96,24 +96,24 @@ impl<O: Instrumentation> RandomFaults<O> {
             790..=819 => self.change(leader),
             820..=889 => self.finish_or_apply(id),
             890..=899 => self.network.member(id).is_slow ^= true,
-            900..=909 => self.network.member(id).applies_later ^= true,
+            900..=909 => self.network.member(id).defers_apply ^= true,
             910..=919 => self.transfer(leader),
             920..=924 => self.transfer(id),
             925..=934 => self.compact(leader),
             935..=944 => self.crash(id),
             945..=954 => self.cut(id),
             955..=958 => self.network.heal(),
-            959..=969 => self.report(leader),
+            959..=969 => self.fail_snapshots(leader),
             970..=974 => self.network.node_mut(id).forget_leader(),
             975..=984 => self.network.node_mut(id).campaign(),
-            _ => self.lag(id),
+            _ => self.suspend(id),
         }
         self.check_reads();
     }
 
     /// Simulates a process that was suspended for up to 24 ticks.
-    fn lag(&mut self, id: u64) {
-        let ticks = u32::try_from(self.below(25)).expect("a few");
+    fn suspend(&mut self, id: u64) {
+        let ticks = u32::try_from(self.random_below(25)).expect("out of range");
         self.tick(id, ticks);
     }
 
@@ -123,14 +123,14 @@ impl<O: Instrumentation> RandomFaults<O> {
             return;
         }
         // Usually the oldest message, sometimes another one.
-        let at = if self.below(4) == 0 {
-            self.below(waiting)
+        let at = if self.random_below(4) == 0 {
+            self.random_below(waiting)
         } else {
             0
         };
-        let at = usize::try_from(at).expect("a few");
-        let message = self.network.in_transit.remove(at).expect("it waits");
-        match self.below(20) {
+        let at = usize::try_from(at).expect("out of range");
+        let message = self.network.in_transit.remove(at).expect("no such message");
+        match self.random_below(20) {
             0 => {}
             1 => {
                 self.network.in_transit.push_back(message.clone());
@@ -148,35 +148,35 @@ impl<O: Instrumentation> RandomFaults<O> {
             self.network.node_mut(other).set_clock(now_us);
         }
         self.network.node_mut(id).advance_ticks(ticks);
-        self.network.take_readys(id);
+        self.network.process_readys(id);
     }
 
     fn clock(&self, id: u64) -> u64 {
-        self.now_us + self.now_us * (id - 1) / (DRIFT * (PEERS - 1))
+        self.now_us + self.now_us * (id - 1) / (DRIFT_DIVISOR * (PEERS - 1))
     }
 
     fn propose(&mut self, id: u64) {
         // Non-leaders reject the proposal.
         let _ = self.network.node_mut(id).propose("some data".into());
-        self.network.take_readys(id);
+        self.network.process_readys(id);
     }
 
     fn read(&mut self, id: u64) {
-        let read = self.asked.len() as u64 + 1;
+        let read = self.min_read_index.len() as u64 + 1;
         let commits = self.network.commits();
         let floor = commits.into_iter().max().unwrap_or(0);
-        self.asked.insert(read, floor);
+        self.min_read_index.insert(read, floor);
         let _ = self.network.node_mut(id).read_index(ReadId(read));
-        self.network.take_readys(id);
+        self.network.process_readys(id);
     }
 
     fn check_reads(&mut self) {
         for (&id, member) in &self.network.members {
             let seen = self.seen.entry(id).or_default();
             for read in &member.reads[(*seen).min(member.reads.len())..] {
-                let floor = self.asked[&read.id.0];
+                let floor = self.min_read_index[&read.id.0];
                 assert!(read.index.get() >= floor, "{read:?} is below {floor}");
-                self.answered += 1;
+                self.confirmed_reads += 1;
             }
             *seen = member.reads.len();
         }
@@ -184,16 +184,16 @@ impl<O: Instrumentation> RandomFaults<O> {
 
     fn change(&mut self, id: u64) {
         let single = |run: &mut Self| {
-            let of = PeerId::new(run.any_peer());
-            match run.below(5) {
-                0..=2 => SingleChange::AddVoter(of),
-                3 => SingleChange::AddLearner(of),
-                _ => SingleChange::Remove(of),
+            let target = PeerId::new(run.any_peer());
+            match run.random_below(5) {
+                0..=2 => SingleChange::AddVoter(target),
+                3 => SingleChange::AddLearner(target),
+                _ => SingleChange::Remove(target),
             }
         };
         let first = single(self);
         let second = single(self);
-        let proposed = match self.below(6) {
+        let proposed = match self.random_below(6) {
             0 | 1 => ConfChange::single(first),
             2 => ConfChange::leave_joint(),
             3 => change(Transition::JointExplicit, &[first, second]),
@@ -202,7 +202,7 @@ impl<O: Instrumentation> RandomFaults<O> {
         if self.leaves_a_voter(id, &proposed) {
             let _ = self.network.node_mut(id).propose_conf_change(&proposed);
         }
-        self.network.take_readys(id);
+        self.network.process_readys(id);
     }
 
     /// Whether the change leaves at least one voter. A single step could remove the last one, which
@@ -215,13 +215,13 @@ impl<O: Instrumentation> RandomFaults<O> {
     fn finish_or_apply(&mut self, id: u64) {
         self.network.finish_write(id);
         self.network.apply(id);
-        self.network.take_readys(id);
+        self.network.process_readys(id);
     }
 
     fn transfer(&mut self, id: u64) {
         let to = peer(self.any_peer());
         let _ = self.network.node_mut(id).transfer_leader(to);
-        self.network.take_readys(id);
+        self.network.process_readys(id);
     }
 
     fn compact(&mut self, id: u64) {
@@ -237,12 +237,12 @@ impl<O: Instrumentation> RandomFaults<O> {
         self.network.member(id).config.clock_us = clock_us;
         self.network.crash(id);
         self.seen.insert(id, 0);
-        self.network.take_readys(id);
+        self.network.process_readys(id);
     }
 
     fn cut(&mut self, id: u64) {
         let (other, leader) = (self.any_peer(), self.leader());
-        match self.below(4) {
+        match self.random_below(4) {
             0 => self.network.isolate(id),
             1 => self.network.isolate(leader),
             2 => self.split(),
@@ -252,7 +252,7 @@ impl<O: Instrumentation> RandomFaults<O> {
 
     /// Partitions the peers into two random groups.
     fn split(&mut self) {
-        let sides = self.below(1 << PEERS);
+        let sides = self.random_below(1 << PEERS);
         let side = |id: u64| sides >> (id - 1) & 1;
         for a in 1..=PEERS {
             for b in (a + 1..=PEERS).filter(|&b| side(a) != side(b)) {
@@ -262,7 +262,7 @@ impl<O: Instrumentation> RandomFaults<O> {
     }
 
     /// Reports all of the peer's in-flight snapshots as lost, whether or not they were.
-    fn report(&mut self, id: u64) {
+    fn fail_snapshots(&mut self, id: u64) {
         let node = self.network.node_mut(id);
         let sent: Vec<PeerId> = node
             .progress()
@@ -274,7 +274,7 @@ impl<O: Instrumentation> RandomFaults<O> {
         for to in sent {
             node.report_snapshot(to, false);
         }
-        self.network.take_readys(id);
+        self.network.process_readys(id);
     }
 
     /// Ends all faults and checks that the group converges on one leader's log and accepts a
@@ -283,7 +283,7 @@ impl<O: Instrumentation> RandomFaults<O> {
         self.network.heal();
         for id in 1..=PEERS {
             self.network.member(id).is_slow = false;
-            self.network.member(id).applies_later = false;
+            self.network.member(id).defers_apply = false;
             while !self.network.member(id).writing.is_empty() {
                 self.network.finish_write(id);
             }
@@ -295,10 +295,10 @@ impl<O: Instrumentation> RandomFaults<O> {
                 self.tick(id, 1);
             }
             if round % 30 == 0 {
-                (1..=PEERS).for_each(|id| self.report(id));
+                (1..=PEERS).for_each(|id| self.fail_snapshots(id));
             }
             self.network.settle();
-            if round % 10 == 9 && self.agrees() {
+            if round % 10 == 9 && self.has_converged() {
                 return;
             }
         }
@@ -306,9 +306,9 @@ impl<O: Instrumentation> RandomFaults<O> {
         panic!("no agreement: {states:#?}");
     }
 
-    fn agrees(&mut self) -> bool {
-        let leads = |id: &u64| self.network.node(*id).role() == Role::Leader;
-        let leaders: Vec<u64> = (1..=PEERS).filter(leads).collect();
+    fn has_converged(&mut self) -> bool {
+        let is_leader = |id: &u64| self.network.node(*id).role() == Role::Leader;
+        let leaders: Vec<u64> = (1..=PEERS).filter(is_leader).collect();
         let [leader] = leaders[..] else {
             return false;
         };
@@ -354,40 +354,40 @@ struct Totals {
     terms: u64,
 }
 
-fn run_seeds(seeds: Range<u64>, preset: Preset, alter: impl Fn(Config) -> Config) -> Totals {
-    run_seeds_instrumented(seeds, preset, Uninstrumented, alter)
+fn run_seeds(seeds: Range<u64>, preset: Preset, configure: impl Fn(Config) -> Config) -> Totals {
+    run_seeds_instrumented(seeds, preset, Uninstrumented, configure)
 }
 
 fn run_seeds_instrumented(
     seeds: Range<u64>,
     preset: Preset,
     instrumentation: impl Instrumentation,
-    alter: impl Fn(Config) -> Config,
+    configure: impl Fn(Config) -> Config,
 ) -> Totals {
-    let mut seen = Totals::default();
+    let mut totals = Totals::default();
     for seed in seeds {
-        let mut run = RandomFaults::new(seed, preset, instrumentation, &alter);
+        let mut run = RandomFaults::new(seed, preset, instrumentation, &configure);
         for _ in 0..STEPS {
             run.step();
         }
         run.end_faults();
-        seen.commits += run.network.commits().into_iter().max().unwrap_or(0);
-        seen.terms += run.network.terms().into_iter().max().unwrap_or(0);
-        seen.reads += run.answered;
+        totals.commits += run.network.commits().into_iter().max().unwrap_or(0);
+        totals.terms += run.network.terms().into_iter().max().unwrap_or(0);
+        totals.reads += run.confirmed_reads;
         let kind = types::raft::MessageKind::Snapshot;
-        seen.snapshots += run.network.count_sent(kind);
+        totals.snapshots += run.network.count_sent(kind);
     }
-    seen
+    totals
 }
 
 const SEEDS: u64 = 100;
 
 /// Checks that the runs were not trivial.
-fn check_totals(seen: &Totals) {
-    let runs = usize::try_from(SEEDS).expect("a few");
-    assert!(seen.commits > SEEDS * 10, "{seen:?}");
-    assert!(seen.reads > runs && seen.snapshots > runs, "{seen:?}");
-    assert!(seen.terms > SEEDS * 3, "{seen:?}");
+fn check_totals(totals: &Totals) {
+    let runs = usize::try_from(SEEDS).expect("out of range");
+    assert!(totals.commits > SEEDS * 10, "{totals:?}");
+    assert!(totals.reads > runs && totals.snapshots > runs, "{totals:?}");
+    assert!(totals.terms > SEEDS * 3, "{totals:?}");
 }
 
 #[test]
@@ -431,20 +431,25 @@ mod detects {
         first: u64,
         rules: &'static Rules,
         preset: Preset,
-        alter: impl Fn(Config) -> Config,
+        configure: impl Fn(Config) -> Config,
     ) {
         let instrumentation = Instrumented {
             rules,
             trace: false,
         };
-        run_seeds_instrumented(first..first + 100 * SEEDS, preset, instrumentation, alter);
+        run_seeds_instrumented(
+            first..first + 100 * SEEDS,
+            preset,
+            instrumentation,
+            configure,
+        );
     }
 
     #[test]
     #[should_panic(expected = "is below")]
     fn read_confirmed_by_old_round() {
         static RULES: Rules = Rules {
-            read_waits_for: |round| round,
+            required_read_round: |round| round,
             ..CORRECT
         };
         run_seeds_with(31, &RULES, Preset::TinyKv, |config| config);
@@ -470,7 +475,7 @@ mod detects {
     #[should_panic]
     fn messages_sent_before_persisting() {
         static RULES: Rules = Rules {
-            release: |_: &PersistCheck| Release::AtOnce,
+            release: |_: &PersistCheck| Release::Immediate,
             ..CORRECT
         };
         run_seeds_with(0, &RULES, Preset::TinyKv, |config| config);
@@ -480,7 +485,7 @@ mod detects {
     #[should_panic]
     fn learner_counted_in_quorum() {
         static RULES: Rules = Rules {
-            is_counted: |_| true,
+            counts_toward_quorum: |_| true,
             ..CORRECT
         };
         run_seeds_with(105, &RULES, Preset::TinyKv, |config| config);
@@ -490,7 +495,7 @@ mod detects {
     #[should_panic]
     fn joint_quorum_ignoring_outgoing_voters() {
         static RULES: Rules = Rules {
-            jointly_reached: |incoming, _| incoming,
+            joint_quorum_index: |incoming, _| incoming,
             ..CORRECT
         };
         run_seeds_with(3_462, &RULES, Preset::Etcd, |config| config);
@@ -500,7 +505,7 @@ mod detects {
     #[should_panic(expected = "no agreement")]
     fn transfer_without_timeout() {
         static RULES: Rules = Rules {
-            ends_transfer: |_| false,
+            should_abort_transfer: |_| false,
             ..CORRECT
         };
         run_seeds_with(2_275, &RULES, Preset::TinyKv, |config| config);

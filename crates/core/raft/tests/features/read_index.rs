@@ -5,19 +5,19 @@ use raft::{Config, Limits, RawNode, ReadError, Restored};
 use types::raft::{ConfState, MessageBody, MessageKind, Preset, ReadId, Role};
 
 use crate::harness::{
-    Network, acknowledge, config, config_as, drain, elect, elect_and_commit, heartbeat,
-    heartbeat_of, heartbeat_response, index, lone, message, peer, peers, position, read, remove,
-    request_vote, restored_with, start, step, take, vote,
+    Network, acknowledge, config, drain, elect, elect_and_commit, heartbeat, heartbeat_response,
+    heartbeat_with_round, index, message, new_node, peer, peers, position, preset_config, read,
+    remove, request_vote, restored_with, start, step, take, vote,
 };
 
 fn leader() -> RawNode {
-    let mut node = lone(1, 3, Restored::default());
+    let mut node = new_node(1, 3, Restored::default());
     elect_and_commit(&mut node, &[2, 3]);
     node
 }
 
-fn ask(node: &mut RawNode, id: u64) {
-    node.read_index(ReadId(id)).expect("a known leader");
+fn request_read(node: &mut RawNode, id: u64) {
+    node.read_index(ReadId(id)).expect("read failed");
 }
 
 fn network() -> Network {
@@ -30,14 +30,14 @@ fn network() -> Network {
 #[test]
 fn read_waits_for_heartbeat_round() {
     let mut node = leader();
-    ask(&mut node, 7);
+    request_read(&mut node, 7);
     let taken = take(&mut node);
     assert_eq!(taken.reads, []);
     assert_eq!(
         taken.messages,
         [
-            message(1, 2, 1, heartbeat_of(1, 1)),
-            message(1, 3, 1, heartbeat_of(1, 1)),
+            message(1, 2, 1, heartbeat_with_round(1, 1)),
+            message(1, 3, 1, heartbeat_with_round(1, 1)),
         ],
     );
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
@@ -50,7 +50,7 @@ fn read_waits_for_heartbeat_round() {
 #[test]
 fn heartbeats_have_no_round_without_pending_reads() {
     let mut node = leader();
-    ask(&mut node, 7);
+    request_read(&mut node, 7);
     drain(&mut node);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     drain(&mut node);
@@ -66,18 +66,22 @@ fn heartbeats_have_no_round_without_pending_reads() {
 
 #[test]
 fn read_waits_for_first_commit_in_term() {
-    let mut node = lone(
+    let mut node = new_node(
         1,
         3,
         restored_with(crate::harness::hard_state(1, 0, 1), &[1, 1]),
     );
     elect(&mut node, &[2]);
     drain(&mut node);
-    ask(&mut node, 7);
+    request_read(&mut node, 7);
     let taken = take(&mut node);
     assert_eq!((taken.messages.len(), taken.reads.len()), (0, 0));
     node.advance_ticks(1);
-    assert_eq!(drain(&mut node)[0].body, heartbeat(0), "no round for it");
+    assert_eq!(
+        drain(&mut node)[0].body,
+        heartbeat(0),
+        "no round is started"
+    );
     // The new leader does not know yet whether entry 2 of the last term is committed.
     acknowledge(&mut node, &[2]);
     assert_eq!(node.commit(), index(3));
@@ -90,10 +94,10 @@ fn read_waits_for_first_commit_in_term() {
 fn one_round_confirms_all_earlier_reads() {
     let mut node = leader();
     for id in 1..=5 {
-        ask(&mut node, id);
+        request_read(&mut node, id);
     }
     let beats = drain(&mut node);
-    assert_eq!(beats.len(), 2, "one for each follower");
+    assert_eq!(beats.len(), 2, "one heartbeat per follower");
     step(&mut node, 3, 1, heartbeat_response(1, 1, 1));
     let expected: Vec<_> = (1..=5).map(|id| read(id, 1)).collect();
     assert_eq!(take(&mut node).reads, expected);
@@ -102,9 +106,9 @@ fn one_round_confirms_all_earlier_reads() {
 #[test]
 fn earlier_round_does_not_confirm_read() {
     let mut node = leader();
-    ask(&mut node, 1);
+    request_read(&mut node, 1);
     drain(&mut node);
-    ask(&mut node, 2);
+    request_read(&mut node, 2);
     drain(&mut node);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     step(&mut node, 3, 1, heartbeat_response(1, 1, 1));
@@ -117,7 +121,7 @@ fn earlier_round_does_not_confirm_read() {
 fn later_round_confirms_earlier_reads() {
     let mut node = leader();
     for id in 1..=3 {
-        ask(&mut node, id);
+        request_read(&mut node, id);
         drain(&mut node);
     }
     step(&mut node, 2, 1, heartbeat_response(1, 1, 3));
@@ -127,9 +131,9 @@ fn later_round_confirms_earlier_reads() {
 #[test]
 fn read_index_is_commit_index_at_request_time() {
     let mut node = leader();
-    ask(&mut node, 1);
+    request_read(&mut node, 1);
     drain(&mut node);
-    node.propose("later".into()).expect("a leader");
+    node.propose("later".into()).expect("propose failed");
     drain(&mut node);
     acknowledge(&mut node, &[2]);
     drain(&mut node);
@@ -156,18 +160,18 @@ fn follower_forwards_read_to_leader() {
 
 #[test]
 fn follower_read_requires_known_leader() {
-    let mut node = lone(2, 3, Restored::default());
+    let mut node = new_node(2, 3, Restored::default());
     assert_eq!(node.read_index(ReadId(1)), Err(ReadError::NoLeader));
     step(&mut node, 1, 1, heartbeat(0));
     drain(&mut node);
-    ask(&mut node, 1);
+    request_read(&mut node, 1);
     let body = MessageBody::ReadIndex { id: ReadId(1) };
     assert_eq!(drain(&mut node), [message(2, 1, 1, body)]);
 }
 
 #[test]
 fn non_leader_ignores_forwarded_read() {
-    let mut node = lone(2, 3, Restored::default());
+    let mut node = new_node(2, 3, Restored::default());
     step(&mut node, 1, 1, heartbeat(0));
     drain(&mut node);
     let body = MessageBody::ReadIndex { id: ReadId(1) };
@@ -193,7 +197,7 @@ fn deposed_leader_never_confirms_read() {
 #[test]
 fn re_elected_leader_drops_reads_from_earlier_term() {
     let mut node = leader();
-    ask(&mut node, 7);
+    request_read(&mut node, 7);
     drain(&mut node);
     step(&mut node, 2, 2, request_vote(position(9, 2)));
     elect(&mut node, &[2]);
@@ -254,21 +258,21 @@ fn pending_reads_are_limited() {
         Restored::default(),
     );
     elect_and_commit(&mut node, &[2, 3]);
-    ask(&mut node, 1);
-    ask(&mut node, 2);
-    let refused = node.read_index(ReadId(3));
-    assert_eq!(refused, Err(ReadError::TooMany { limit: 2 }));
+    request_read(&mut node, 1);
+    request_read(&mut node, 2);
+    let result = node.read_index(ReadId(3));
+    assert_eq!(result, Err(ReadError::TooMany { limit: 2 }));
     // A forwarded read is dropped at the limit. The follower must retry.
     let body = MessageBody::ReadIndex { id: ReadId(4) };
     step(&mut node, 2, 1, body);
     drain(&mut node);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     assert_eq!(take(&mut node).reads, [read(1, 1), read(2, 1)]);
-    ask(&mut node, 3);
+    request_read(&mut node, 3);
 }
 
-fn leader_of(conf_state: ConfState, voters: &[u64]) -> RawNode {
-    let mut node = lone(
+fn leader_with_conf(conf_state: ConfState, voters: &[u64]) -> RawNode {
+    let mut node = new_node(
         1,
         1,
         Restored {
@@ -287,8 +291,8 @@ fn learner_response_does_not_confirm_read() {
         learners: peers(&[4, 5]),
         ..ConfState::default()
     };
-    let mut node = leader_of(conf_state, &[2, 3]);
-    ask(&mut node, 7);
+    let mut node = leader_with_conf(conf_state, &[2, 3]);
+    request_read(&mut node, 7);
     drain(&mut node);
     step(&mut node, 4, 1, heartbeat_response(1, 1, 1));
     step(&mut node, 5, 1, heartbeat_response(1, 1, 1));
@@ -304,8 +308,8 @@ fn joint_config_read_needs_both_majorities() {
         outgoing: peers(&[1, 4, 5]),
         ..ConfState::default()
     };
-    let mut node = leader_of(conf_state, &[2, 3, 4, 5]);
-    ask(&mut node, 7);
+    let mut node = leader_with_conf(conf_state, &[2, 3, 4, 5]);
+    request_read(&mut node, 7);
     drain(&mut node);
     step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
     step(&mut node, 3, 1, heartbeat_response(1, 1, 1));
@@ -324,7 +328,7 @@ fn shrinking_quorum_confirms_pending_read() {
     assert_eq!(network.member(1).reads, []);
     for id in [2, 3] {
         let node = network.node_mut(1);
-        node.apply_conf_change(&remove(id)).expect("it can follow");
+        node.apply_conf_change(&remove(id)).expect("apply failed");
     }
     network.settle();
     assert_eq!(network.member(1).reads, [read(7, 1)]);
@@ -332,14 +336,14 @@ fn shrinking_quorum_confirms_pending_read() {
 
 #[test]
 fn read_sends_round_with_heartbeat_as_append() {
-    let starts = (1..=3).map(|id| (config_as(Preset::Mit6824, id, 3), Restored::default()));
-    let mut network = Network::of(starts.collect());
+    let starts = (1..=3).map(|id| (preset_config(Preset::Mit6824, id, 3), Restored::default()));
+    let mut network = Network::from_starts(starts.collect());
     network.campaign(1);
     network.read(1, 6);
     assert_eq!(
         network.member(1).reads,
         [],
-        "nothing of its term is committed"
+        "no commit in the current term yet"
     );
     network.propose(1, "the first of its term");
     assert_eq!(network.member(1).reads, [read(6, 1)]);
@@ -351,8 +355,8 @@ fn read_sends_round_with_heartbeat_as_append() {
 
 #[test]
 fn lost_round_is_resent_with_heartbeat_as_append() {
-    let starts = (1..=3).map(|id| (config_as(Preset::Mit6824, id, 3), Restored::default()));
-    let mut network = Network::of(starts.collect());
+    let starts = (1..=3).map(|id| (preset_config(Preset::Mit6824, id, 3), Restored::default()));
+    let mut network = Network::from_starts(starts.collect());
     network.campaign(1);
     network.propose(1, "the first of its term");
     network.ignore(MessageKind::Heartbeat);
@@ -365,7 +369,7 @@ fn lost_round_is_resent_with_heartbeat_as_append() {
 #[test]
 fn vote_does_not_confirm_read() {
     let mut node = leader();
-    ask(&mut node, 7);
+    request_read(&mut node, 7);
     drain(&mut node);
     step(&mut node, 2, 1, vote(true));
     acknowledge(&mut node, &[2, 3]);
@@ -374,12 +378,12 @@ fn vote_does_not_confirm_read() {
 
 #[test]
 fn stale_heartbeat_response_has_round_zero() {
-    let mut follower = lone(2, 3, Restored::default());
+    let mut follower = new_node(2, 3, Restored::default());
     step(&mut follower, 1, 3, heartbeat(0));
     drain(&mut follower);
     // If peer 1 is re-elected, its rounds restart at 1, so the response to this stale heartbeat
     // must not carry round 5.
-    step(&mut follower, 1, 1, heartbeat_of(0, 5));
+    step(&mut follower, 1, 1, heartbeat_with_round(0, 5));
     assert_eq!(
         drain(&mut follower),
         [message(2, 1, 3, heartbeat_response(0, 0, 0))]

@@ -6,27 +6,27 @@ use types::raft::{ConfState, MessageKind, Role, Snapshot};
 
 use crate::harness::{
     Network, acknowledge, append, apply, config, drain, elect, elect_and_commit, entry, hard_state,
-    heartbeat_response, index, log_terms, lone, matched, message, no_op, peer, peers, position,
+    heartbeat_response, index, log_terms, matched, message, new_node, no_op, peer, peers, position,
     rejected, restored_snapshot, restored_with, snapshot, snapshot_body, start, step, take, term,
 };
 
-const ALL: &[u64] = &[1, 2, 3];
+const VOTERS: &[u64] = &[1, 2, 3];
 
 /// Returns leader 1 of term 2. Its log is compacted up to index 10 and holds only its no-op at 11,
 /// which peer 3 also has. Peer 2 has no entries and needs a snapshot.
 fn leader() -> RawNode {
-    let mut node = lone(1, 3, restored_snapshot(position(10, 1), ALL));
+    let mut node = new_node(1, 3, restored_snapshot(position(10, 1), VOTERS));
     elect_and_commit(&mut node, &[3]);
     step(&mut node, 2, 2, rejected(10, position(0, 0)));
     node
 }
 
 /// Like [`leader`], after it sent a snapshot to peer 2.
-fn leader_that_sent() -> RawNode {
+fn leader_after_send() -> RawNode {
     let mut node = leader();
     drain(&mut node);
-    node.send_snapshot(peer(2), snapshot(position(10, 1), ALL))
-        .expect("it is wanted");
+    node.send_snapshot(peer(2), snapshot(position(10, 1), VOTERS))
+        .expect("send failed");
     drain(&mut node);
     node
 }
@@ -47,21 +47,21 @@ fn with_outdated_follower(follower: u64, entries: usize) -> Network {
 
 /// Peer 2 as a follower with entries of these terms. The first `commit` entries are committed.
 fn follower(terms: &[u64], commit: u64) -> RawNode {
-    let mut node = lone(2, 3, restored_with(hard_state(2, 0, commit), terms));
+    let mut node = new_node(2, 3, restored_with(hard_state(2, 0, commit), terms));
     drain(&mut node);
     node
 }
 
 fn ready(node: &mut RawNode) -> Ready {
-    node.ready().expect("something to do")
+    node.ready().expect("no Ready")
 }
 
 fn state(node: &RawNode) -> ProgressState {
-    let of_2 = node.progress().find(|follower| follower.id() == peer(2));
-    of_2.map(Progress::state).expect("a follower")
+    let progress = node.progress().find(|follower| follower.id() == peer(2));
+    progress.map(Progress::state).expect("no progress")
 }
 
-mod leading {
+mod leader_side {
     use super::*;
 
     #[test]
@@ -69,7 +69,7 @@ mod leading {
         let mut node = leader();
         assert_eq!(take(&mut node).snapshots_wanted, peers(&[2]));
         assert_eq!(state(&node), ProgressState::Snapshot { last: None });
-        node.propose("some data".into()).expect("a leader");
+        node.propose("some data".into()).expect("propose failed");
         let taken = take(&mut node);
         assert_eq!(taken.snapshots_wanted, []);
         assert!(taken.messages.iter().all(|m| m.to != peer(2)));
@@ -87,8 +87,8 @@ mod leading {
 
     #[test]
     fn only_heartbeats_are_sent_during_snapshot() {
-        let mut node = leader_that_sent();
-        node.propose("some data".into()).expect("a leader");
+        let mut node = leader_after_send();
+        node.propose("some data".into()).expect("propose failed");
         step(&mut node, 2, 2, heartbeat_response(0, 0, 0));
         let kinds = |node: &mut RawNode| {
             let sent = drain(node).into_iter().filter(|m| m.to == peer(2));
@@ -101,7 +101,7 @@ mod leading {
 
     #[test]
     fn appends_resume_after_snapshot_ack() {
-        let mut node = leader_that_sent();
+        let mut node = leader_after_send();
         step(&mut node, 2, 2, matched(10));
         let body = append(position(10, 1), vec![no_op(11, 2)], 11);
         assert_eq!(drain(&mut node), [message(1, 2, 2, body)]);
@@ -110,12 +110,12 @@ mod leading {
 
     #[test]
     fn ack_of_older_snapshot_resumes_appends() {
-        let mut node = leader_that_sent();
+        let mut node = leader_after_send();
         node.report_snapshot(peer(2), false);
         step(&mut node, 2, 2, heartbeat_response(0, 0, 0));
         drain(&mut node);
-        node.send_snapshot(peer(2), snapshot(position(11, 2), ALL))
-            .expect("it is wanted");
+        node.send_snapshot(peer(2), snapshot(position(11, 2), VOTERS))
+            .expect("send failed");
         drain(&mut node);
         step(&mut node, 2, 2, matched(10));
         let body = append(position(10, 1), vec![no_op(11, 2)], 11);
@@ -125,7 +125,7 @@ mod leading {
 
     #[test]
     fn ack_below_snapshot_keeps_snapshot_state() {
-        let mut node = leader_that_sent();
+        let mut node = leader_after_send();
         step(&mut node, 2, 2, matched(4));
         let last = Some(index(10));
         assert_eq!(state(&node), ProgressState::Snapshot { last });
@@ -133,20 +133,20 @@ mod leading {
 
     #[test]
     fn failed_snapshot_is_retried_after_heartbeat() {
-        let mut node = leader_that_sent();
+        let mut node = leader_after_send();
         node.report_snapshot(peer(2), false);
         let taken = take(&mut node);
         assert_eq!(taken.messages, []);
         assert_eq!(taken.snapshots_wanted, []);
         step(&mut node, 2, 2, heartbeat_response(0, 0, 0));
         assert_eq!(take(&mut node).snapshots_wanted, peers(&[2]));
-        node.send_snapshot(peer(2), snapshot(position(10, 1), ALL))
-            .expect("it is wanted");
+        node.send_snapshot(peer(2), snapshot(position(10, 1), VOTERS))
+            .expect("send failed");
     }
 
     #[test]
     fn delivered_snapshot_is_followed_by_probe() {
-        let mut node = leader_that_sent();
+        let mut node = leader_after_send();
         node.report_snapshot(peer(2), true);
         assert_eq!(drain(&mut node), []);
         step(&mut node, 2, 2, heartbeat_response(10, 10, 0));
@@ -180,13 +180,13 @@ mod leading {
     fn unrequested_snapshot_is_rejected() {
         let mut node = leader();
         drain(&mut node);
-        let at_10 = || snapshot(position(10, 1), ALL);
+        let at_10 = || snapshot(position(10, 1), VOTERS);
         for other in [1, 3, 9] {
             let to = peer(other);
-            let refused = node.send_snapshot(to, at_10());
-            assert_eq!(refused, Err(SnapshotError::NotWanted { to }));
+            let result = node.send_snapshot(to, at_10());
+            assert_eq!(result, Err(SnapshotError::NotWanted { to }));
         }
-        node.send_snapshot(peer(2), at_10()).expect("it is wanted");
+        node.send_snapshot(peer(2), at_10()).expect("send failed");
         let again = node.send_snapshot(peer(2), at_10());
         assert_eq!(again, Err(SnapshotError::NotWanted { to: peer(2) }));
     }
@@ -197,22 +197,23 @@ mod leading {
         drain(&mut node);
         let last = position(9, 1);
         let truncated = position(10, 1);
-        let refused = node.send_snapshot(peer(2), snapshot(last, ALL));
-        assert_eq!(refused, Err(SnapshotError::TooOld { last, truncated }));
+        let result = node.send_snapshot(peer(2), snapshot(last, VOTERS));
+        assert_eq!(result, Err(SnapshotError::TooOld { last, truncated }));
     }
 
     #[test]
     fn mismatched_or_unapplied_snapshot_is_rejected() {
         let mut node = leader();
         drain(&mut node);
-        node.propose("not committed".into()).expect("a leader");
+        node.propose("not committed".into())
+            .expect("propose failed");
         for last in [position(10, 2), position(12, 2), position(13, 2)] {
-            let refused = node.send_snapshot(peer(2), snapshot(last, ALL));
-            assert_eq!(refused, Err(SnapshotError::NotOurs { last }));
+            let result = node.send_snapshot(peer(2), snapshot(last, VOTERS));
+            assert_eq!(result, Err(SnapshotError::NotInLog { last }));
         }
         // The snapshot may include more than the follower needed when it was requested.
-        node.send_snapshot(peer(2), snapshot(position(11, 2), ALL))
-            .expect("it is wanted");
+        node.send_snapshot(peer(2), snapshot(position(11, 2), VOTERS))
+            .expect("send failed");
     }
 
     #[test]
@@ -220,26 +221,26 @@ mod leading {
         let mut node = leader();
         drain(&mut node);
         step(&mut node, 3, 3, crate::harness::heartbeat(0));
-        let refused = node.send_snapshot(peer(2), snapshot(position(10, 1), ALL));
-        assert_eq!(refused, Err(SnapshotError::NotWanted { to: peer(2) }));
+        let result = node.send_snapshot(peer(2), snapshot(position(10, 1), VOTERS));
+        assert_eq!(result, Err(SnapshotError::NotWanted { to: peer(2) }));
     }
 
     #[test]
     fn compaction_is_limited_to_applied_index() {
-        let mut node = lone(1, 3, Restored::default());
+        let mut node = new_node(1, 3, Restored::default());
         elect(&mut node, &[2]);
         for _ in 0..3 {
-            node.propose("some data".into()).expect("a leader");
+            node.propose("some data".into()).expect("propose failed");
         }
         drain(&mut node);
         let to = index(1);
-        let refused = node.compact(to);
+        let result = node.compact(to);
         let applied = index(0);
-        assert_eq!(refused, Err(CompactError::NotApplied { to, applied }));
+        assert_eq!(result, Err(CompactError::NotApplied { to, applied }));
         step(&mut node, 2, 1, matched(3));
         drain(&mut node);
         assert!(node.compact(index(4)).is_err());
-        node.compact(index(3)).expect("it is applied");
+        node.compact(index(3)).expect("compact failed");
         assert_eq!(node.log().truncated(), position(3, 1));
         assert_eq!(log_terms(&node), [1]);
         assert_eq!(node.log().term(index(3)), Some(term(1)));
@@ -250,8 +251,8 @@ mod leading {
     fn compacting_to_earlier_index_is_a_no_op() {
         let mut node = leader();
         drain(&mut node);
-        node.compact(index(11)).expect("it is applied");
-        node.compact(index(4)).expect("it is gone already");
+        node.compact(index(11)).expect("compact failed");
+        node.compact(index(4)).expect("compact failed");
         assert_eq!(node.log().truncated(), position(11, 2));
     }
 
@@ -268,27 +269,27 @@ mod leading {
 
     #[test]
     fn compaction_past_sent_snapshot_requires_another() {
-        let mut node = leader_that_sent();
-        node.compact(index(11)).expect("it is applied");
+        let mut node = leader_after_send();
+        node.compact(index(11)).expect("compact failed");
         step(&mut node, 2, 2, matched(10));
         assert_eq!(take(&mut node).snapshots_wanted, peers(&[2]));
         let conf_state = node.conf_state().clone();
         let newer = Snapshot {
             conf_state,
-            ..snapshot(position(11, 2), ALL)
+            ..snapshot(position(11, 2), VOTERS)
         };
-        node.send_snapshot(peer(2), newer).expect("it is wanted");
+        node.send_snapshot(peer(2), newer).expect("send failed");
         step(&mut node, 2, 2, matched(11));
         assert_eq!(state(&node), ProgressState::Replicate);
     }
 }
 
 /// Tests for forced snapshots.
-mod by_hand {
+mod forced {
     use super::*;
 
     /// A group in which all peers have the same complete log.
-    fn level(count: u64) -> Network {
+    fn synced_network(count: u64) -> Network {
         let mut network = Network::new(count);
         network.campaign(1);
         network.propose(1, "some data");
@@ -298,7 +299,7 @@ mod by_hand {
 
     #[test]
     fn forced_snapshot_replaces_up_to_date_log() {
-        let mut network = level(3);
+        let mut network = synced_network(3);
         network.node_mut(1).force_snapshot(peer(2));
         network.send_heartbeats(1);
         network.send_heartbeats(1);
@@ -311,9 +312,9 @@ mod by_hand {
 
     #[test]
     fn in_flight_append_does_not_cancel_forced_snapshot() {
-        let mut node = lone(1, 3, Restored::default());
+        let mut node = new_node(1, 3, Restored::default());
         elect_and_commit(&mut node, &[2, 3]);
-        node.propose("on its way".into()).expect("a leader");
+        node.propose("on its way".into()).expect("propose failed");
         drain(&mut node);
         node.force_snapshot(peer(2));
         step(&mut node, 2, 1, matched(2));
@@ -326,7 +327,7 @@ mod by_hand {
 
     #[test]
     fn forced_snapshot_times_out_without_quorum() {
-        let mut network = level(2);
+        let mut network = synced_network(2);
         network.node_mut(1).force_snapshot(peer(2));
         network.propose(1, "more data");
         assert_eq!(network.commits(), [2; 2]);
@@ -339,7 +340,7 @@ mod by_hand {
 
     #[test]
     fn read_rounds_do_not_expire_forced_snapshot() {
-        let mut node = lone(1, 3, Restored::default());
+        let mut node = new_node(1, 3, Restored::default());
         elect_and_commit(&mut node, &[2, 3]);
         node.force_snapshot(peer(2));
         for _ in 0..100 {
@@ -349,7 +350,7 @@ mod by_hand {
     }
 }
 
-mod following {
+mod follower_side {
     use super::*;
 
     #[test]
@@ -365,23 +366,23 @@ mod following {
     #[test]
     fn snapshot_ack_waits_for_persistence() {
         let mut node = follower(&[1], 1);
-        step(&mut node, 1, 2, snapshot_body(position(10, 1), ALL));
+        step(&mut node, 1, 2, snapshot_body(position(10, 1), VOTERS));
         let ready = ready(&mut node);
         assert_eq!(
             ready.snapshot,
-            Some(Box::new(snapshot(position(10, 1), ALL)))
+            Some(Box::new(snapshot(position(10, 1), VOTERS)))
         );
         assert!(ready.must_persist());
         assert_eq!((ready.messages, ready.committed.to_vec()), (vec![], vec![]));
-        let answer = message(2, 1, 2, matched(10));
-        assert_eq!(ready.messages_after_persist, [answer]);
+        let response = message(2, 1, 2, matched(10));
+        assert_eq!(ready.messages_after_persist, [response]);
         assert_eq!(ready.hard_state, Some(hard_state(2, 0, 10)));
     }
 
     #[test]
     fn later_entries_wait_for_snapshot_persistence() {
         let mut node = follower(&[1], 1);
-        step(&mut node, 1, 2, snapshot_body(position(10, 1), ALL));
+        step(&mut node, 1, 2, snapshot_body(position(10, 1), VOTERS));
         let first = ready(&mut node);
         let body = append(position(10, 1), vec![entry(11, 2)], 11);
         step(&mut node, 1, 2, body);
@@ -391,10 +392,10 @@ mod following {
             (second.messages, second.committed.to_vec()),
             (vec![], vec![])
         );
-        let answer = message(2, 1, 2, matched(11));
-        assert_eq!(second.messages_after_persist, [answer]);
+        let response = message(2, 1, 2, matched(11));
+        assert_eq!(second.messages_after_persist, [response]);
         node.persisted(first.number);
-        assert!(!node.has_ready(), "entry 11 is on its way to the disk");
+        assert!(!node.has_ready(), "entry 11 is not persisted yet");
         node.persisted(second.number);
         node.applied(index(10));
         assert_eq!(ready(&mut node).committed, [entry(11, 2)]);
@@ -403,17 +404,17 @@ mod following {
     #[test]
     fn one_ready_can_hold_snapshot_and_entries() {
         let mut node = follower(&[1], 1);
-        step(&mut node, 1, 2, snapshot_body(position(10, 1), ALL));
+        step(&mut node, 1, 2, snapshot_body(position(10, 1), VOTERS));
         let body = append(position(10, 1), vec![entry(11, 2)], 11);
         step(&mut node, 1, 2, body);
         let ready = ready(&mut node);
         assert_eq!(
             ready.snapshot,
-            Some(Box::new(snapshot(position(10, 1), ALL)))
+            Some(Box::new(snapshot(position(10, 1), VOTERS)))
         );
         assert_eq!(ready.entries, [entry(11, 2)]);
-        let answers = [message(2, 1, 2, matched(10)), message(2, 1, 2, matched(11))];
-        assert_eq!(ready.messages_after_persist, answers);
+        let responses = [message(2, 1, 2, matched(10)), message(2, 1, 2, matched(11))];
+        assert_eq!(ready.messages_after_persist, responses);
     }
 
     #[test]
@@ -424,7 +425,7 @@ mod following {
             let ready = ready(&mut node);
             assert_eq!((ready.must_persist(), ready.snapshot), (false, None));
             assert_eq!(ready.messages, [message(2, 1, 2, matched(3))]);
-            assert_eq!(node.voters(), peers(ALL));
+            assert_eq!(node.voters(), peers(VOTERS));
             assert_eq!(log_terms(&node), [1, 1, 1]);
         }
     }
@@ -432,12 +433,12 @@ mod following {
     #[test]
     fn snapshot_matching_log_only_advances_commit() {
         let mut node = follower(&[1, 1, 1, 1], 1);
-        step(&mut node, 1, 2, snapshot_body(position(3, 1), ALL));
+        step(&mut node, 1, 2, snapshot_body(position(3, 1), VOTERS));
         let ready = ready(&mut node);
         assert_eq!(ready.snapshot, None);
         assert_eq!(ready.messages, [message(2, 1, 2, matched(3))]);
         assert_eq!(ready.committed.len(), 2);
-        assert_eq!(log_terms(&node), [1, 1, 1, 1], "the tail may be good");
+        assert_eq!(log_terms(&node), [1, 1, 1, 1], "later entries are kept");
     }
 
     #[test]
@@ -446,14 +447,14 @@ mod following {
         let entries = crate::harness::entries(&[1, 1, 1]);
         step(&mut node, 1, 2, append(position(0, 0), entries, 0));
         let first = ready(&mut node);
-        step(&mut node, 1, 2, snapshot_body(position(3, 1), ALL));
+        step(&mut node, 1, 2, snapshot_body(position(3, 1), VOTERS));
         let second = ready(&mut node);
         assert_eq!(
             (second.messages, second.committed.to_vec()),
             (vec![], vec![])
         );
-        let answer = message(2, 1, 2, matched(3));
-        assert_eq!(second.messages_after_persist, [answer]);
+        let response = message(2, 1, 2, matched(3));
+        assert_eq!(second.messages_after_persist, [response]);
         node.persisted(first.number);
         assert_eq!(take(&mut node).committed.len(), 3);
     }
@@ -461,15 +462,15 @@ mod following {
     #[test]
     fn snapshot_discards_conflicting_entries() {
         let mut node = follower(&[1, 1, 1, 2, 2], 2);
-        step(&mut node, 1, 3, snapshot_body(position(4, 3), ALL));
+        step(&mut node, 1, 3, snapshot_body(position(4, 3), VOTERS));
         assert_eq!(log_terms(&node), []);
         assert_eq!(node.log().last(), position(4, 3));
     }
 
     #[test]
     fn stale_term_snapshot_gets_current_term() {
-        let mut node = lone(2, 3, restored_with(hard_state(5, 0, 0), &[]));
-        step(&mut node, 1, 4, snapshot_body(position(10, 4), ALL));
+        let mut node = new_node(2, 3, restored_with(hard_state(5, 0, 0), &[]));
+        step(&mut node, 1, 4, snapshot_body(position(10, 4), VOTERS));
         assert_eq!(node.log().last_index(), index(0));
         let taken = take(&mut node);
         assert_eq!(taken.messages[0].term, term(5));
@@ -480,9 +481,9 @@ mod following {
         let mut node = follower(&[1], 1);
         let before = node.hard_state();
         let last = position(10, 7);
-        let refused = node.step(message(1, 2, 7, snapshot_body(last, &[1, 3])));
+        let result = node.step(message(1, 2, 7, snapshot_body(last, &[1, 3])));
         let from = peer(1);
-        assert_eq!(refused, Err(StepError::NotInSnapshot { from, last }));
+        assert_eq!(result, Err(StepError::NotInSnapshot { from, last }));
         assert_eq!(node.hard_state(), before);
         assert!(!node.has_ready());
     }
@@ -495,8 +496,8 @@ mod following {
         let body = types::raft::MessageBody::Snapshot {
             snapshot: Box::new(body),
         };
-        let refused = node.step(message(1, 2, 2, body));
-        assert!(matches!(refused, Err(StepError::BadSnapshot { .. })));
+        let result = node.step(message(1, 2, 2, body));
+        assert!(matches!(result, Err(StepError::BadSnapshot { .. })));
         assert_eq!(node.log().last_index(), index(1));
     }
 
@@ -535,22 +536,22 @@ mod following {
         assert_eq!(ready(&mut node).committed.len(), 1);
         // Before the host has applied this removal of peer 3, a snapshot arrives. Its membership
         // includes peer 3 again.
-        step(&mut node, 1, 2, snapshot_body(position(10, 1), ALL));
+        step(&mut node, 1, 2, snapshot_body(position(10, 1), VOTERS));
         let _ = node.apply_conf_change(&change);
         node.applied(index(2));
-        assert_eq!(node.voters(), peers(ALL));
+        assert_eq!(node.voters(), peers(VOTERS));
     }
 
     #[test]
     fn campaign_waits_for_snapshot_to_apply() {
         let mut node = follower(&[1], 1);
-        step(&mut node, 1, 2, snapshot_body(position(10, 1), ALL));
+        step(&mut node, 1, 2, snapshot_body(position(10, 1), VOTERS));
         let ready = ready(&mut node);
         node.campaign();
         assert_eq!(node.role(), Role::Follower);
         node.persisted(ready.number);
         node.campaign();
-        assert_eq!(node.role(), Role::Follower, "the state machine is behind");
+        assert_eq!(node.role(), Role::Follower, "snapshot not applied yet");
         node.applied(index(10));
         node.campaign();
         assert_eq!(node.role(), Role::Candidate);
@@ -559,13 +560,13 @@ mod following {
     #[test]
     fn newer_snapshot_supersedes_unwritten_one() {
         let mut node = follower(&[1], 1);
-        step(&mut node, 1, 2, snapshot_body(position(10, 1), ALL));
+        step(&mut node, 1, 2, snapshot_body(position(10, 1), VOTERS));
         let first = ready(&mut node);
-        step(&mut node, 1, 2, snapshot_body(position(20, 2), ALL));
+        step(&mut node, 1, 2, snapshot_body(position(20, 2), VOTERS));
         let second = ready(&mut node);
         assert_eq!(
             second.snapshot,
-            Some(Box::new(snapshot(position(20, 2), ALL)))
+            Some(Box::new(snapshot(position(20, 2), VOTERS)))
         );
         node.persisted(first.number);
         // This write only has the older snapshot. The log needs the newer one.
@@ -579,9 +580,9 @@ mod following {
     #[test]
     fn duplicate_snapshot_is_written_once() {
         let mut node = follower(&[1], 1);
-        step(&mut node, 1, 2, snapshot_body(position(10, 1), ALL));
+        step(&mut node, 1, 2, snapshot_body(position(10, 1), VOTERS));
         let first = ready(&mut node);
-        step(&mut node, 1, 2, snapshot_body(position(10, 1), ALL));
+        step(&mut node, 1, 2, snapshot_body(position(10, 1), VOTERS));
         let second = ready(&mut node);
         assert_eq!(second.snapshot, None);
         // The acknowledgment still waits for the first write.
@@ -594,7 +595,7 @@ mod following {
     #[test]
     fn append_older_than_snapshot_acks_commit_index() {
         let mut node = follower(&[1], 1);
-        step(&mut node, 1, 2, snapshot_body(position(10, 1), ALL));
+        step(&mut node, 1, 2, snapshot_body(position(10, 1), VOTERS));
         drain(&mut node);
         let body = append(position(1, 1), vec![entry(2, 1), entry(3, 1)], 3);
         step(&mut node, 1, 2, body);
@@ -605,7 +606,7 @@ mod following {
     #[test]
     fn append_spanning_snapshot_acks_only_snapshot() {
         let mut node = follower(&[1], 1);
-        step(&mut node, 1, 2, snapshot_body(position(3, 1), ALL));
+        step(&mut node, 1, 2, snapshot_body(position(3, 1), VOTERS));
         drain(&mut node);
         let sent = vec![entry(3, 1), entry(4, 2)];
         step(&mut node, 1, 2, append(position(2, 1), sent, 4));
@@ -629,7 +630,7 @@ mod following {
         step(&mut node, 1, 2, append(position(1, 1), conflicting, 0));
         let old = ready(&mut node);
         assert_eq!(old.entries.len(), 2);
-        step(&mut node, 3, 3, snapshot_body(position(2, 3), ALL));
+        step(&mut node, 3, 3, snapshot_body(position(2, 3), VOTERS));
         step(
             &mut node,
             3,
@@ -645,7 +646,7 @@ mod following {
     }
 }
 
-mod restarting {
+mod restart {
     use super::*;
 
     /// A group in which peer 3 got a snapshot.
@@ -663,7 +664,7 @@ mod restarting {
         let node = network.node(3);
         assert_eq!(node.log().truncated(), position(6, 1));
         assert_eq!((node.commit(), node.applied_index()), (index(6), index(6)));
-        assert_eq!(node.voters(), peers(ALL));
+        assert_eq!(node.voters(), peers(VOTERS));
         network.propose(1, "behind it");
         assert_eq!(network.applied(3), ["behind it"]);
         network.campaign(3);
@@ -672,7 +673,7 @@ mod restarting {
 
     #[test]
     fn restart_does_not_return_snapshot_in_ready() {
-        let mut node = start(config(1, 3), restored_snapshot(position(6, 1), ALL));
+        let mut node = start(config(1, 3), restored_snapshot(position(6, 1), VOTERS));
         assert!(!node.has_ready());
         assert_eq!(node.ready(), None);
     }
@@ -707,7 +708,7 @@ mod restarting {
 #[test]
 fn snapshot_is_applied_before_later_entries() {
     let mut node = follower(&[1, 1], 2);
-    step(&mut node, 1, 2, snapshot_body(position(10, 1), ALL));
+    step(&mut node, 1, 2, snapshot_body(position(10, 1), VOTERS));
     let body = append(position(10, 1), vec![entry(11, 2)], 11);
     step(&mut node, 1, 2, body);
     let first = ready(&mut node);

@@ -4,14 +4,14 @@ use raft::{Config, Instrumentation, Instrumented, ProposeError, RawNode, Restore
 use types::raft::{MessageBody, MessageKind, Preset, Role, TransferEnd};
 
 use crate::harness::{
-    Network, acknowledge, append, config, config_as, drain, elect, elect_and_commit, heartbeat,
-    index, lone, matched, message, peer, position, remove, step, term,
+    Network, acknowledge, append, config, drain, elect, elect_and_commit, heartbeat, index,
+    matched, message, new_node, peer, position, preset_config, remove, step, term,
 };
 
-const T: u32 = 10;
+const ELECTION_TICKS: u32 = 10;
 
 fn leader() -> RawNode {
-    let mut node = lone(1, 3, Restored::default());
+    let mut node = new_node(1, 3, Restored::default());
     elect_and_commit(&mut node, &[2, 3]);
     node
 }
@@ -22,56 +22,56 @@ fn network() -> Network {
     network
 }
 
-fn to<O: Instrumentation>(node: &mut RawNode<O>, target: u64) {
-    node.transfer_leader(peer(target)).expect("a voter");
+fn start_transfer<O: Instrumentation>(node: &mut RawNode<O>, target: u64) {
+    node.transfer_leader(peer(target)).expect("transfer failed");
 }
 
-fn asks(target: u64) -> types::raft::Message {
+fn timeout_now(target: u64) -> types::raft::Message {
     message(1, target, 1, MessageBody::TimeoutNow)
 }
 
 #[test]
 fn up_to_date_target_gets_timeout_now_immediately() {
     let mut node = leader();
-    to(&mut node, 2);
-    assert!(drain(&mut node).contains(&asks(2)));
+    start_transfer(&mut node, 2);
+    assert!(drain(&mut node).contains(&timeout_now(2)));
     assert_eq!(node.transferee(), Some(peer(2)));
-    assert_eq!(node.role(), Role::Leader, "until a later term begins");
+    assert_eq!(node.role(), Role::Leader, "still leader in this term");
 }
 
 #[test]
 fn lagging_target_catches_up_first() {
     let mut node = leader();
-    node.propose("some data".into()).expect("a leader");
+    node.propose("some data".into()).expect("propose failed");
     drain(&mut node);
-    to(&mut node, 2);
-    assert!(!drain(&mut node).contains(&asks(2)));
+    start_transfer(&mut node, 2);
+    assert!(!drain(&mut node).contains(&timeout_now(2)));
     step(&mut node, 2, 1, matched(2));
-    assert!(drain(&mut node).contains(&asks(2)));
+    assert!(drain(&mut node).contains(&timeout_now(2)));
     // `TimeoutNow` is sent only once, even if more acknowledgments arrive.
     step(&mut node, 2, 1, matched(2));
     step(&mut node, 3, 1, matched(2));
-    assert!(!drain(&mut node).contains(&asks(2)));
+    assert!(!drain(&mut node).contains(&timeout_now(2)));
 }
 
 #[test]
 fn commit_index_is_sent_before_timeout_now() {
     let mut node = leader();
-    node.propose("some data".into()).expect("a leader");
+    node.propose("some data".into()).expect("propose failed");
     drain(&mut node);
-    to(&mut node, 2);
+    start_transfer(&mut node, 2);
     drain(&mut node);
     step(&mut node, 2, 1, matched(2));
     assert_eq!(node.commit(), index(2));
     let to_2 = drain(&mut node).into_iter().filter(|m| m.to == peer(2));
     let commit = message(1, 2, 1, append(position(2, 1), vec![], 2));
-    assert_eq!(to_2.collect::<Vec<_>>(), [commit, asks(2)]);
+    assert_eq!(to_2.collect::<Vec<_>>(), [commit, timeout_now(2)]);
 }
 
 #[test]
 fn target_campaigns_after_applying_conf_change() {
     let mut network = network();
-    network.member(2).applies_later = true;
+    network.member(2).defers_apply = true;
     network.change(1, &remove(3));
     network.transfer(1, 2);
     assert_eq!(network.node(2).role(), Role::Follower);
@@ -84,7 +84,7 @@ fn target_campaigns_after_applying_conf_change() {
 #[test]
 fn higher_term_cancels_deferred_campaign() {
     let mut network = network();
-    network.member(2).applies_later = true;
+    network.member(2).defers_apply = true;
     network.change(1, &remove(3));
     network.transfer(1, 2);
     network.inject(1, 2, 2, heartbeat(0));
@@ -96,9 +96,9 @@ fn higher_term_cancels_deferred_campaign() {
 #[test]
 fn proposals_are_rejected_during_transfer() {
     let mut node = leader();
-    to(&mut node, 2);
-    let refused = node.propose("some data".into());
-    assert_eq!(refused, Err(ProposeError::Transferring { to: peer(2) }));
+    start_transfer(&mut node, 2);
+    let result = node.propose("some data".into());
+    assert_eq!(result, Err(ProposeError::Transferring { to: peer(2) }));
     assert_eq!(node.log().last_index(), index(1));
 }
 
@@ -107,11 +107,11 @@ fn transfer_aborts_after_election_timeout() {
     let mut network = network();
     network.isolate(2);
     network.transfer(1, 2);
-    for _ in 0..T - 1 {
-        network.pass(1, 1);
+    for _ in 0..ELECTION_TICKS - 1 {
+        network.tick(1, 1);
     }
     assert_eq!(network.node(1).transferee(), Some(peer(2)));
-    network.pass(1, 1);
+    network.tick(1, 1);
     assert_eq!(network.node(1).transferee(), None);
     network.propose(1, "some data");
     assert_eq!(network.node(1).commit(), index(2));
@@ -126,19 +126,19 @@ fn aborted_transfer_does_not_affect_check_quorum() {
     network.campaign(1);
     network.isolate(2);
     network.transfer(1, 2);
-    for _ in 0..3 * T {
-        network.pass(1, 1);
+    for _ in 0..3 * ELECTION_TICKS {
+        network.tick(1, 1);
     }
     assert_eq!(network.node(1).transferee(), None);
-    assert_eq!(network.node(1).role(), Role::Leader, "3 is heard");
+    assert_eq!(network.node(1).role(), Role::Leader, "peer 3 is active");
 }
 
 #[test]
 fn repeated_request_does_not_extend_deadline() {
     let mut node = leader();
-    to(&mut node, 2);
-    node.advance_ticks(T - 1);
-    to(&mut node, 2);
+    start_transfer(&mut node, 2);
+    node.advance_ticks(ELECTION_TICKS - 1);
+    start_transfer(&mut node, 2);
     node.advance_ticks(1);
     assert_eq!(node.transferee(), None);
 }
@@ -146,35 +146,35 @@ fn repeated_request_does_not_extend_deadline() {
 #[test]
 fn new_target_replaces_transfer_and_resets_deadline() {
     let mut node = leader();
-    to(&mut node, 2);
-    node.advance_ticks(T - 1);
-    to(&mut node, 3);
+    start_transfer(&mut node, 2);
+    node.advance_ticks(ELECTION_TICKS - 1);
+    start_transfer(&mut node, 3);
     assert_eq!(node.transferee(), Some(peer(3)));
-    assert!(drain(&mut node).contains(&asks(3)));
+    assert!(drain(&mut node).contains(&timeout_now(3)));
     node.advance_ticks(1);
     assert_eq!(node.transferee(), Some(peer(3)));
-    node.advance_ticks(T - 1);
+    node.advance_ticks(ELECTION_TICKS - 1);
     assert_eq!(node.transferee(), None);
 }
 
 #[test]
 fn transfer_to_self_cancels_transfer() {
     let mut node = leader();
-    to(&mut node, 2);
-    to(&mut node, 1);
+    start_transfer(&mut node, 2);
+    start_transfer(&mut node, 1);
     assert_eq!(node.transferee(), None);
-    node.propose("some data".into()).expect("a leader");
+    node.propose("some data".into()).expect("propose failed");
 }
 
 #[test]
 fn removing_target_aborts_transfer() {
     let mut node = leader();
     node.propose("2 does not have this".into())
-        .expect("a leader");
-    to(&mut node, 2);
-    node.apply_conf_change(&remove(2)).expect("it can follow");
+        .expect("propose failed");
+    start_transfer(&mut node, 2);
+    node.apply_conf_change(&remove(2)).expect("apply failed");
     assert_eq!(node.transferee(), None);
-    node.propose("some data".into()).expect("a leader");
+    node.propose("some data".into()).expect("propose failed");
 }
 
 #[test]
@@ -182,23 +182,26 @@ fn transfer_end_is_reported_with_reason() {
     use types::raft::RaftFact::TransferEnded;
     type Act = fn(&mut RawNode<Instrumented>);
     let ends: [(Act, TransferEnd); 4] = [
-        (|node| node.advance_ticks(T), TransferEnd::TimedOut),
-        (|node| to(node, 1), TransferEnd::Cancelled),
+        (
+            |node| node.advance_ticks(ELECTION_TICKS),
+            TransferEnd::TimedOut,
+        ),
+        (|node| start_transfer(node, 1), TransferEnd::Canceled),
         (
             |node| {
-                node.apply_conf_change(&remove(2)).expect("it can follow");
+                node.apply_conf_change(&remove(2)).expect("apply failed");
             },
             TransferEnd::Removed,
         ),
         (|node| step(node, 2, 2, heartbeat(0)), TransferEnd::Deposed),
     ];
-    for (end_it, end) in ends {
+    for (trigger, end) in ends {
         let (config, disk) = (config(1, 3), Restored::default());
-        let mut node =
-            RawNode::with_instrumentation(config, disk, Instrumented::TRACED).expect("a start");
+        let mut node = RawNode::with_instrumentation(config, disk, Instrumented::TRACED)
+            .expect("failed to start");
         elect_and_commit(&mut node, &[2, 3]);
-        to(&mut node, 2);
-        end_it(&mut node);
+        start_transfer(&mut node, 2);
+        trigger(&mut node);
         let facts = crate::harness::take(&mut node).facts;
         let expected = TransferEnded { to: peer(2), end };
         assert!(facts.contains(&expected), "{end:?} in {facts:?}");
@@ -208,12 +211,12 @@ fn transfer_end_is_reported_with_reason() {
 
 #[test]
 fn follower_forwards_transfer_to_leader() {
-    let mut node = lone(3, 3, Restored::default());
-    let nobody = node.transfer_leader(peer(2));
-    assert_eq!(nobody, Err(TransferError::NoLeader));
+    let mut node = new_node(3, 3, Restored::default());
+    let result = node.transfer_leader(peer(2));
+    assert_eq!(result, Err(TransferError::NoLeader));
     step(&mut node, 1, 1, heartbeat(0));
     drain(&mut node);
-    to(&mut node, 2);
+    start_transfer(&mut node, 2);
     let body = MessageBody::TransferLeader {
         transferee: peer(2),
     };
@@ -245,8 +248,8 @@ fn lost_timeout_now_is_not_resent() {
     network.ignore(MessageKind::TimeoutNow);
     network.transfer(1, 2);
     network.heal();
-    for _ in 0..T {
-        network.pass(1, 1);
+    for _ in 0..ELECTION_TICKS {
+        network.tick(1, 1);
     }
     assert_eq!(network.node(1).role(), Role::Leader);
     assert_eq!(network.count_sent(MessageKind::TimeoutNow), 1);
@@ -256,7 +259,7 @@ fn lost_timeout_now_is_not_resent() {
 
 #[test]
 fn stale_timeout_now_is_ignored() {
-    let mut node = lone(2, 3, Restored::default());
+    let mut node = new_node(2, 3, Restored::default());
     step(&mut node, 1, 5, heartbeat(0));
     drain(&mut node);
     step(&mut node, 3, 4, MessageBody::TimeoutNow);
@@ -266,22 +269,22 @@ fn stale_timeout_now_is_ignored() {
 
 #[test]
 fn transfer_bypasses_leader_lease() {
-    let starts = (1..=5).map(|id| (config_as(Preset::Etcd, id, 5), Restored::default()));
-    let mut network = Network::of(starts.collect());
+    let starts = (1..=5).map(|id| (preset_config(Preset::Etcd, id, 5), Restored::default()));
+    let mut network = Network::from_starts(starts.collect());
     network.campaign(1);
     network.transfer(1, 4);
     assert_eq!(network.node(4).role(), Role::Leader);
     assert_eq!(network.terms(), [2; 5]);
-    let asked_first = network
+    let pre_votes = network
         .sent
         .iter()
         .filter(|m| m.from == peer(4) && m.body.kind() == MessageKind::PreVote);
-    assert_eq!(asked_first.count(), 0);
+    assert_eq!(pre_votes.count(), 0);
 }
 
 #[test]
 fn target_sets_transfer_flag_in_vote_requests() {
-    let mut node = lone(2, 3, Restored::default());
+    let mut node = new_node(2, 3, Restored::default());
     step(&mut node, 1, 1, append(position(0, 0), vec![], 0));
     drain(&mut node);
     step(&mut node, 1, 1, MessageBody::TimeoutNow);
@@ -317,8 +320,8 @@ fn transfer_waits_for_earlier_proposals() {
 #[test]
 fn in_flight_proposals_commit_during_transfer() {
     let mut node = leader();
-    node.propose("some data".into()).expect("a leader");
-    to(&mut node, 2);
+    node.propose("some data".into()).expect("propose failed");
+    start_transfer(&mut node, 2);
     drain(&mut node);
     acknowledge(&mut node, &[3]);
     assert_eq!(node.commit(), index(2));
@@ -327,19 +330,19 @@ fn in_flight_proposals_commit_during_transfer() {
 #[test]
 fn self_or_non_member_target_starts_no_transfer() {
     let mut node = leader();
-    to(&mut node, 1);
+    start_transfer(&mut node, 1);
     assert_eq!(node.transferee(), None);
-    let stranger = node.transfer_leader(peer(9));
-    assert_eq!(stranger, Err(TransferError::NotAVoter { to: peer(9) }));
+    let result = node.transfer_leader(peer(9));
+    assert_eq!(result, Err(TransferError::NotAVoter { to: peer(9) }));
     assert_eq!(drain(&mut node), []);
 }
 
 #[test]
 fn re_elected_leader_has_no_pending_transfer() {
     let mut node = leader();
-    to(&mut node, 2);
+    start_transfer(&mut node, 2);
     step(&mut node, 3, 2, heartbeat(0));
     elect(&mut node, &[2]);
     assert_eq!(node.transferee(), None);
-    node.propose("some data".into()).expect("a leader");
+    node.propose("some data".into()).expect("propose failed");
 }

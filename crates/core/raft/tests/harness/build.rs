@@ -26,39 +26,39 @@ pub(crate) fn index(index: u64) -> LogIndex {
     LogIndex::new(index)
 }
 
-pub(crate) fn position(at: u64, of: u64) -> LogPosition {
+pub(crate) fn position(at: u64, term_num: u64) -> LogPosition {
     LogPosition {
         index: index(at),
-        term: term(of),
+        term: term(term_num),
     }
 }
 
 /// A hard state. Vote 0 means no vote.
-pub(crate) fn hard_state(of: u64, vote: u64, commit: u64) -> HardState {
+pub(crate) fn hard_state(term_num: u64, vote: u64, commit: u64) -> HardState {
     HardState {
-        term: term(of),
+        term: term(term_num),
         vote: (vote != 0).then(|| peer(vote)),
         commit: index(commit),
     }
 }
 
 /// The entry that [`entries`] creates at this index.
-pub(crate) fn entry(at: u64, of: u64) -> Entry {
-    command(at, of, &format!("{of}.{at}"))
+pub(crate) fn entry(at: u64, term_num: u64) -> Entry {
+    command(at, term_num, &format!("{term_num}.{at}"))
 }
 
-pub(crate) fn command(at: u64, of: u64, data: &str) -> Entry {
+pub(crate) fn command(at: u64, term_num: u64, data: &str) -> Entry {
     Entry {
-        term: term(of),
+        term: term(term_num),
         index: index(at),
         kind: EntryKind::Normal,
         data: Bytes::from(data.to_owned()),
     }
 }
 
-pub(crate) fn no_op(at: u64, of: u64) -> Entry {
+pub(crate) fn no_op(at: u64, term_num: u64) -> Entry {
     Entry {
-        term: term(of),
+        term: term(term_num),
         index: index(at),
         kind: EntryKind::NoOp,
         data: Bytes::new(),
@@ -67,7 +67,10 @@ pub(crate) fn no_op(at: u64, of: u64) -> Entry {
 
 /// Entries with the given terms, starting at index 1.
 pub(crate) fn entries(terms: &[u64]) -> Vec<Entry> {
-    (1..).zip(terms).map(|(at, &of)| entry(at, of)).collect()
+    (1..)
+        .zip(terms)
+        .map(|(at, &term_num)| entry(at, term_num))
+        .collect()
 }
 
 /// Persisted state with entries of the given terms. The last one is also the current term.
@@ -94,7 +97,7 @@ pub(crate) fn restored_snapshot(last: LogPosition, voters: &[u64]) -> Restored {
         },
         truncated: last,
         applied: last.index,
-        conf_state: Some(ConfState::of_voters(peers(voters))),
+        conf_state: Some(ConfState::from_voters(peers(voters))),
         ..Restored::default()
     }
 }
@@ -102,10 +105,10 @@ pub(crate) fn restored_snapshot(last: LogPosition, voters: &[u64]) -> Restored {
 /// The configuration of peer `id` in a group of `count` peers, with the TinyKV preset: the shortest
 /// election timeout is 10 ticks, and a heartbeat is sent every tick.
 pub(crate) fn config(id: u64, count: u64) -> Config {
-    config_as(Preset::TinyKv, id, count)
+    preset_config(Preset::TinyKv, id, count)
 }
 
-pub(crate) fn config_as(preset: Preset, id: u64, count: u64) -> Config {
+pub(crate) fn preset_config(preset: Preset, id: u64, count: u64) -> Config {
     Config {
         seed: id,
         ..Config::preset(preset, peer(id), (1..=count).map(peer).collect())
@@ -113,19 +116,19 @@ pub(crate) fn config_as(preset: Preset, id: u64, count: u64) -> Config {
 }
 
 /// Starts peer `id` on its own, so that the test can send it messages and inspect the responses.
-pub(crate) fn lone(id: u64, count: u64, restored: Restored) -> RawNode {
+pub(crate) fn new_node(id: u64, count: u64, restored: Restored) -> RawNode {
     start(config(id, count), restored)
 }
 
 pub(crate) fn start(config: Config, restored: Restored) -> RawNode {
-    RawNode::new(config, restored).expect("a valid start")
+    RawNode::new(config, restored).expect("failed to start")
 }
 
-pub(crate) fn message(from: u64, to: u64, of: u64, body: MessageBody) -> Message {
+pub(crate) fn message(from: u64, to: u64, term_num: u64, body: MessageBody) -> Message {
     Message {
         from: peer(from),
         to: peer(to),
-        term: term(of),
+        term: term(term_num),
         body,
     }
 }
@@ -177,10 +180,10 @@ pub(crate) fn pre_vote(granted: bool) -> MessageBody {
 
 /// A heartbeat without a round number. Leaders send these while no read or lease needs the number.
 pub(crate) fn heartbeat(commit: u64) -> MessageBody {
-    heartbeat_of(commit, 0)
+    heartbeat_with_round(commit, 0)
 }
 
-pub(crate) fn heartbeat_of(commit: u64, round: u64) -> MessageBody {
+pub(crate) fn heartbeat_with_round(commit: u64, round: u64) -> MessageBody {
     MessageBody::Heartbeat {
         commit: index(commit),
         round,
@@ -198,7 +201,7 @@ pub(crate) fn heartbeat_response(commit: u64, last: u64, round: u64) -> MessageB
 pub(crate) fn snapshot(last: LogPosition, voters: &[u64]) -> Snapshot {
     Snapshot {
         last,
-        conf_state: ConfState::of_voters(peers(voters)),
+        conf_state: ConfState::from_voters(peers(voters)),
         ..Snapshot::default()
     }
 }
@@ -238,7 +241,7 @@ pub(crate) fn change(transition: Transition, changes: &[SingleChange]) -> ConfCh
 
 /// The contents of several Readys.
 #[derive(Debug, Default)]
-pub(crate) struct Taken {
+pub(crate) struct Drained {
     pub(crate) messages: Vec<Message>,
     pub(crate) entries: Vec<Entry>,
     pub(crate) committed: Vec<Entry>,
@@ -248,8 +251,8 @@ pub(crate) struct Taken {
 }
 
 /// Processes all Readys of one peer, persisting and applying them immediately.
-pub(crate) fn take<O: Instrumentation>(node: &mut RawNode<O>) -> Taken {
-    let mut taken = Taken::default();
+pub(crate) fn take<O: Instrumentation>(node: &mut RawNode<O>) -> Drained {
+    let mut taken = Drained::default();
     while let Some(ready) = node.ready() {
         node.persisted(ready.number);
         if let Some(snapshot) = &ready.snapshot {
@@ -276,12 +279,12 @@ pub(crate) fn drain<O: Instrumentation>(node: &mut RawNode<O>) -> Vec<Message> {
 pub(crate) fn step<O: Instrumentation>(
     node: &mut RawNode<O>,
     from: u64,
-    of: u64,
+    term_num: u64,
     body: MessageBody,
 ) {
     let to = node.id().get();
-    node.step(message(from, to, of, body))
-        .expect("a valid message");
+    node.step(message(from, to, term_num, body))
+        .expect("step failed");
 }
 
 /// Elects a standalone peer as leader of its next term, with the votes of `voters`. Its first
@@ -289,9 +292,9 @@ pub(crate) fn step<O: Instrumentation>(
 pub(crate) fn elect<O: Instrumentation>(node: &mut RawNode<O>, voters: &[u64]) {
     node.campaign();
     drain(node);
-    let of = node.term().get();
+    let term_num = node.term().get();
     for &voter in voters {
-        step(node, voter, of, vote(true));
+        step(node, voter, term_num, vote(true));
     }
     assert_eq!(node.role(), Role::Leader);
 }
@@ -306,9 +309,9 @@ pub(crate) fn elect_and_commit<O: Instrumentation>(node: &mut RawNode<O>, voters
 
 /// Each of `followers` acknowledges the leader's whole log.
 pub(crate) fn acknowledge<O: Instrumentation>(node: &mut RawNode<O>, followers: &[u64]) {
-    let (of, last) = (node.term().get(), node.log().last_index().get());
+    let (term_num, last) = (node.term().get(), node.log().last_index().get());
     for &follower in followers {
-        step(node, follower, of, matched(last));
+        step(node, follower, term_num, matched(last));
     }
 }
 
@@ -320,7 +323,7 @@ pub(crate) fn log_terms<O: Instrumentation>(node: &RawNode<O>) -> Vec<u64> {
         .collect()
 }
 
-pub(crate) fn log_of<O: Instrumentation>(node: &RawNode<O>) -> Vec<Entry> {
+pub(crate) fn log_entries<O: Instrumentation>(node: &RawNode<O>) -> Vec<Entry> {
     let log = node.log();
     log.entries(log.first_index(), log.last_index())
         .cloned()
@@ -328,7 +331,7 @@ pub(crate) fn log_of<O: Instrumentation>(node: &RawNode<O>) -> Vec<Entry> {
 }
 
 /// Builds the first Ready of a peer that has only committed entries to return.
-pub(crate) fn only_to_apply(committed: Vec<Entry>) -> Ready {
+pub(crate) fn apply_only_ready(committed: Vec<Entry>) -> Ready {
     let mut ready = Ready::default();
     ready.number = 1;
     ready.committed = committed.into();

@@ -3,13 +3,14 @@
 //! Entries are persisted and applied immediately, unless a test slows down a disk or delays
 //! applying. Peers are `Uninstrumented` by default.
 
-#![allow(dead_code, reason = "each test target needs its own part of it")]
+#![allow(dead_code, reason = "each test target uses only some helpers")]
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use bytes::Bytes;
 use raft::{
-    Config, Instrumentation, RawNode, ReadState, Ready, Restored, Uninstrumented, conf_change_of,
+    Config, Instrumentation, RawNode, ReadState, Ready, Restored, Uninstrumented,
+    decode_conf_change,
 };
 use types::raft::{
     ConfChange, Entry, EntryKind, LogIndex, LogPosition, Message, MessageBody, MessageKind,
@@ -21,12 +22,12 @@ mod build;
 pub(crate) use build::*;
 
 /// The message limit after which a test fails because the group is not becoming idle.
-const MESSAGES_MAX: usize = 50_000;
+const MAX_MESSAGES: usize = 50_000;
 
 /// Applies entries, including membership changes, and reports them as applied.
 pub(crate) fn apply<O: Instrumentation>(node: &mut RawNode<O>, entries: &[Entry]) {
     for entry in entries {
-        if let Some(change) = conf_change_of(entry) {
+        if let Some(change) = decode_conf_change(entry) {
             // An invalid change has no effect on any peer.
             let _ = node.apply_conf_change(&change);
         }
@@ -42,15 +43,15 @@ pub(crate) struct Member<O: Instrumentation = Uninstrumented> {
     pub(crate) applied: Vec<Entry>,
     pub(crate) reads: Vec<ReadState>,
     pub(crate) facts: Vec<RaftFact>,
-    /// Followers for which the peer asked for a snapshot, while `makes_snapshots` was false.
-    pub(crate) wanted: Vec<u64>,
+    /// Followers for which the peer asked for a snapshot, while `auto_snapshot` was false.
+    pub(crate) snapshot_requests: Vec<u64>,
     /// Readys that are not written yet.
     pub(crate) writing: VecDeque<Ready>,
     pub(crate) is_slow: bool,
     pub(crate) to_apply: Vec<Entry>,
-    pub(crate) applies_later: bool,
+    pub(crate) defers_apply: bool,
     /// Whether the host generates a snapshot as soon as the peer requests one.
-    pub(crate) makes_snapshots: bool,
+    pub(crate) auto_snapshot: bool,
 }
 
 impl<O: Instrumentation> Member<O> {
@@ -58,18 +59,18 @@ impl<O: Instrumentation> Member<O> {
         let disk = restored.clone();
         Self {
             node: RawNode::with_instrumentation(config.clone(), restored, instrumentation)
-                .expect("a valid start"),
+                .expect("failed to start"),
             config,
             disk,
             applied: Vec::new(),
             reads: Vec::new(),
             facts: Vec::new(),
-            wanted: Vec::new(),
+            snapshot_requests: Vec::new(),
             writing: VecDeque::new(),
             is_slow: false,
             to_apply: Vec::new(),
-            applies_later: false,
-            makes_snapshots: true,
+            defers_apply: false,
+            auto_snapshot: true,
         }
     }
 
@@ -80,7 +81,7 @@ impl<O: Instrumentation> Member<O> {
         Snapshot {
             last: LogPosition {
                 index: at,
-                term: log.term(at).expect("it was applied"),
+                term: log.term(at).expect("applied entry is missing"),
             },
             conf_state: self.node.conf_state().clone(),
             prefix_hash: log.prefix_hash(at).unwrap_or_default(),
@@ -103,11 +104,11 @@ impl<O: Instrumentation> Member<O> {
 
     fn make_snapshots(&mut self, ready: &Ready) {
         for &to in &ready.snapshots_wanted {
-            if self.makes_snapshots {
+            if self.auto_snapshot {
                 let snapshot = self.snapshot();
-                self.node.send_snapshot(to, snapshot).expect("it is wanted");
+                self.node.send_snapshot(to, snapshot).expect("send failed");
             } else {
-                self.wanted.push(to.get());
+                self.snapshot_requests.push(to.get());
             }
         }
     }
@@ -129,24 +130,24 @@ impl Network {
         Self::with(count, |config| config)
     }
 
-    /// A group with the TinyKV preset, changed by `alter`.
-    pub(crate) fn with(count: u64, alter: impl Fn(Config) -> Config) -> Self {
-        let starts = (1..=count).map(|id| (alter(config(id, count)), Restored::default()));
-        Self::of(starts.collect())
+    /// A group with the TinyKV preset, changed by `configure`.
+    pub(crate) fn with(count: u64, configure: impl Fn(Config) -> Config) -> Self {
+        let starts = (1..=count).map(|id| (configure(config(id, count)), Restored::default()));
+        Self::from_starts(starts.collect())
     }
 
     /// A group in which each peer starts with a log of the given terms.
     pub(crate) fn from_logs(logs: &[&[u64]]) -> Self {
         let starts = (1..).zip(logs);
         let count = logs.len() as u64;
-        Self::of(
+        Self::from_starts(
             starts
                 .map(|(id, terms)| (config(id, count), restored(terms)))
                 .collect(),
         )
     }
 
-    pub(crate) fn of(starts: Vec<(Config, Restored)>) -> Self {
+    pub(crate) fn from_starts(starts: Vec<(Config, Restored)>) -> Self {
         Self::instrumented(starts, Uninstrumented)
     }
 }
@@ -170,8 +171,8 @@ impl<O: Instrumentation> Network<O> {
 
     /// Adds a non-member peer with an empty disk. It is configured with the group's initial voters,
     /// because it will replay all membership changes.
-    pub(crate) fn add_blank(&mut self, id: u64) {
-        let any = self.members.values().next().expect("a member");
+    pub(crate) fn add_empty_peer(&mut self, id: u64) {
+        let any = self.members.values().next().expect("unknown peer");
         let config = Config {
             id: peer(id),
             seed: id,
@@ -192,13 +193,13 @@ impl<O: Instrumentation> Network<O> {
     }
 
     pub(crate) fn member(&mut self, id: u64) -> &mut Member<O> {
-        self.members.get_mut(&id).expect("a member")
+        self.members.get_mut(&id).expect("unknown peer")
     }
 
     // Faults.
 
     /// Permanently removes a peer from the network.
-    pub(crate) fn silence(&mut self, id: u64) {
+    pub(crate) fn remove_peer(&mut self, id: u64) {
         self.members.remove(&id);
     }
 
@@ -229,14 +230,14 @@ impl<O: Instrumentation> Network<O> {
 
     /// Crashes a peer, so that its unfinished writes are lost, and starts it again from its disk.
     pub(crate) fn crash(&mut self, id: u64) {
-        let mut member = self.members.remove(&id).expect("a member");
+        let mut member = self.members.remove(&id).expect("unknown peer");
         // A host writes the applied index and the commit index together.
         let hard_state = &mut member.disk.hard_state;
         hard_state.commit = hard_state.commit.max(member.disk.applied);
         let mut next = Member::new(member.config, member.disk, self.instrumentation);
         next.is_slow = member.is_slow;
-        next.applies_later = member.applies_later;
-        next.makes_snapshots = member.makes_snapshots;
+        next.defers_apply = member.defers_apply;
+        next.auto_snapshot = member.auto_snapshot;
         next.applied = member.applied;
         next.applied
             .retain(|entry| entry.index <= next.disk.applied);
@@ -246,7 +247,7 @@ impl<O: Instrumentation> Network<O> {
     // Ready processing and message delivery.
 
     /// Handles all Readys of one peer: sends its messages, writes and applies.
-    pub(crate) fn take_readys(&mut self, id: u64) {
+    pub(crate) fn process_readys(&mut self, id: u64) {
         while let Some(mut ready) = self.member(id).node.ready() {
             self.send(std::mem::take(&mut ready.messages));
             let member = self.member(id);
@@ -259,12 +260,12 @@ impl<O: Instrumentation> Network<O> {
             }
             let committed = std::mem::take(&mut ready.committed);
             member.to_apply.extend(committed);
-            if !member.applies_later {
+            if !member.defers_apply {
                 member.apply_all();
             }
             member.writing.push_back(ready);
             if !member.is_slow {
-                self.write_one(id);
+                self.write_oldest(id);
             }
         }
         let node = &self.members[&id].node;
@@ -278,7 +279,7 @@ impl<O: Instrumentation> Network<O> {
         self.in_transit.extend(messages);
     }
 
-    fn write_one(&mut self, id: u64) {
+    fn write_oldest(&mut self, id: u64) {
         let member = self.member(id);
         if let Some(ready) = member.writing.pop_front() {
             member.disk.write(&ready);
@@ -293,27 +294,27 @@ impl<O: Instrumentation> Network<O> {
     /// Completes the oldest pending write of a slow disk, and sends the messages that waited for
     /// it.
     pub(crate) fn finish_write(&mut self, id: u64) {
-        self.write_one(id);
-        self.take_readys(id);
+        self.write_oldest(id);
+        self.process_readys(id);
     }
 
-    /// Applies the queued entries of a peer with `applies_later` set.
+    /// Applies the queued entries of a peer with `defers_apply` set.
     pub(crate) fn apply(&mut self, id: u64) {
         self.member(id).apply_all();
     }
 
     /// Handles the Readys of all peers, but delivers no message.
-    pub(crate) fn take_all_readys(&mut self) {
+    pub(crate) fn process_all_readys(&mut self) {
         let ids: Vec<u64> = self.members.keys().copied().collect();
         for id in ids {
-            self.take_readys(id);
+            self.process_readys(id);
         }
     }
 
     /// Delivers messages in order until none are left.
     pub(crate) fn settle(&mut self) {
-        self.take_all_readys();
-        for _ in 0..MESSAGES_MAX {
+        self.process_all_readys();
+        for _ in 0..MAX_MESSAGES {
             let Some(message) = self.in_transit.pop_front() else {
                 self.check_agreement();
                 return;
@@ -337,13 +338,13 @@ impl<O: Instrumentation> Network<O> {
                 Ok(()) | Err(raft::StepError::UnknownPeer { .. }) => {}
                 Err(error) => panic!("{error}"),
             }
-            self.take_readys(to);
+            self.process_readys(to);
         }
     }
 
     /// Injects a message, then runs the network until it is idle.
-    pub(crate) fn inject(&mut self, from: u64, to: u64, of: u64, body: MessageBody) {
-        self.send(vec![message(from, to, of, body)]);
+    pub(crate) fn inject(&mut self, from: u64, to: u64, term_num: u64, body: MessageBody) {
+        self.send(vec![message(from, to, term_num, body)]);
         self.settle();
     }
 
@@ -365,38 +366,38 @@ impl<O: Instrumentation> Network<O> {
     pub(crate) fn propose(&mut self, id: u64, data: &'static str) {
         self.node_mut(id)
             .propose(Bytes::from_static(data.as_bytes()))
-            .expect("a leader");
+            .expect("propose failed");
         self.settle();
     }
 
     pub(crate) fn change(&mut self, id: u64, change: &ConfChange) {
         self.node_mut(id)
             .propose_conf_change(change)
-            .expect("a leader without a pending change");
+            .expect("propose failed");
         self.settle();
     }
 
     pub(crate) fn transfer(&mut self, id: u64, to: u64) {
         self.node_mut(id)
             .transfer_leader(peer(to))
-            .expect("a voter");
+            .expect("transfer failed");
         self.settle();
     }
 
     pub(crate) fn read(&mut self, id: u64, read: u64) {
         self.node_mut(id)
             .read_index(ReadId(read))
-            .expect("a known leader");
+            .expect("read failed");
         self.settle();
     }
 
     /// Advances a leader by one heartbeat interval.
     pub(crate) fn send_heartbeats(&mut self, id: u64) {
         let ticks = self.member(id).config.heartbeat_ticks;
-        self.pass(id, ticks);
+        self.tick(id, ticks);
     }
 
-    pub(crate) fn pass(&mut self, id: u64, ticks: u32) {
+    pub(crate) fn tick(&mut self, id: u64, ticks: u32) {
         self.node_mut(id).advance_ticks(ticks);
         self.settle();
     }
@@ -413,7 +414,7 @@ impl<O: Instrumentation> Network<O> {
     pub(crate) fn compact(&mut self, id: u64) {
         let member = self.member(id);
         let applied = member.node.applied_index();
-        member.node.compact(applied).expect("it is applied");
+        member.node.compact(applied).expect("compact failed");
         member.disk.compact(applied);
     }
 

@@ -6,29 +6,29 @@ mod sequence;
 
 use rand_core::{Rng as _, SeedableRng};
 use rand_xoshiro::Xoshiro256StarStar;
-use sequence::{Counts, Numbers};
+use sequence::{Counts, RandomSource};
 use types::codec;
 use types::id::PeerId;
 use types::raft::{
     ConfChange, ConfState, Entries, HardState, LogPosition, Message, MessageBody, Snapshot, Term,
 };
 
-struct Seeded(Xoshiro256StarStar);
+struct SeededRng(Xoshiro256StarStar);
 
-impl Seeded {
+impl SeededRng {
     fn new(seed: u64) -> Self {
         Self(Xoshiro256StarStar::seed_from_u64(seed))
     }
 }
 
-impl Numbers for Seeded {
+impl RandomSource for SeededRng {
     fn below(&mut self, bound: u64) -> u64 {
         self.0.next_u64() % bound
     }
 }
 
 /// Runs 2,000 sequences for each value in `thousands`, split across two threads.
-fn arbitrary_messages_never_panic_and_stay_within_limits(thousands: std::ops::Range<u64>) {
+fn run_sequences(thousands: std::ops::Range<u64>) {
     let halves: Vec<Counts> = std::thread::scope(|scope| {
         let half = |from: u64| {
             let seeds = thousands.clone().flat_map(move |nth| {
@@ -37,46 +37,48 @@ fn arbitrary_messages_never_panic_and_stay_within_limits(thousands: std::ops::Ra
             });
             move || {
                 seeds.fold(Counts::default(), |mut sum, seed| {
-                    let counts = sequence::run(&mut Seeded::new(seed), 200);
-                    sum.taken += counts.taken;
-                    sum.refused += counts.refused;
-                    sum.led += counts.led;
+                    let counts = sequence::run(&mut SeededRng::new(seed), 200);
+                    sum.accepted += counts.accepted;
+                    sum.rejected += counts.rejected;
+                    sum.as_leader += counts.as_leader;
                     sum
                 })
             }
         };
         let halves = [scope.spawn(half(0)), scope.spawn(half(1 << 32))];
-        halves.map(|half| half.join().expect("no panic")).into()
+        halves
+            .map(|half| half.join().expect("thread panicked"))
+            .into()
     });
     for counts in halves {
         // Checks that the sequences were not trivial.
         let thousands = thousands.end - thousands.start;
-        assert!(counts.taken > thousands * 50_000, "{counts:?}");
-        assert!(counts.refused > thousands * 10_000, "{counts:?}");
-        assert!(counts.led > thousands * 5_000, "{counts:?}");
+        assert!(counts.accepted > thousands * 50_000, "{counts:?}");
+        assert!(counts.rejected > thousands * 10_000, "{counts:?}");
+        assert!(counts.as_leader > thousands * 5_000, "{counts:?}");
     }
 }
 
 #[test]
 fn random_message_sequences_preserve_invariants() {
-    arbitrary_messages_never_panic_and_stay_within_limits(0..2);
+    run_sequences(0..2);
 }
 
 #[test]
-#[ignore = "further seeds"]
+#[ignore = "slow: runs more seeds"]
 fn random_message_sequences_with_more_seeds() {
-    arbitrary_messages_never_panic_and_stay_within_limits(2..10);
+    run_sequences(2..10);
 }
 
 /// Valid encoded messages for the test to corrupt.
-fn sound() -> Vec<Vec<u8>> {
+fn valid_messages() -> Vec<Vec<u8>> {
     let last = LogPosition {
         index: types::raft::LogIndex::new(300),
         term: Term::new(7),
     };
     let snapshot = Snapshot {
         last,
-        conf_state: ConfState::of_voters((1..=5).map(PeerId::new).collect()),
+        conf_state: ConfState::from_voters((1..=5).map(PeerId::new).collect()),
         prefix_hash: u64::MAX,
         data: bytes::Bytes::from_static(b"state"),
     };
@@ -108,20 +110,20 @@ fn sound() -> Vec<Vec<u8>> {
 }
 
 /// Returns random bytes, or a valid message with bytes changed, truncated or inserted.
-fn any_bytes(numbers: &mut Seeded, sound: &[Vec<u8>]) -> Vec<u8> {
-    let place = |numbers: &mut Seeded, len: usize| {
-        usize::try_from(numbers.below(len.max(1) as u64)).expect("small")
+fn any_bytes(rng: &mut SeededRng, valid_messages: &[Vec<u8>]) -> Vec<u8> {
+    let random_index = |rng: &mut SeededRng, len: usize| {
+        usize::try_from(rng.below(len.max(1) as u64)).expect("out of range")
     };
-    if numbers.one_in(2) {
-        let len = place(numbers, 64);
-        return (0..len).map(|_| numbers.below(256) as u8).collect();
+    if rng.one_in(2) {
+        let len = random_index(rng, 64);
+        return (0..len).map(|_| rng.below(256) as u8).collect();
     }
-    let nth = place(numbers, sound.len());
-    let mut bytes = sound[nth].clone();
-    for _ in 0..=numbers.below(3) {
-        let at = place(numbers, bytes.len());
-        match numbers.below(3) {
-            0 if at < bytes.len() => bytes[at] = numbers.below(256) as u8,
+    let nth = random_index(rng, valid_messages.len());
+    let mut bytes = valid_messages[nth].clone();
+    for _ in 0..=rng.below(3) {
+        let at = random_index(rng, bytes.len());
+        match rng.below(3) {
+            0 if at < bytes.len() => bytes[at] = rng.below(256) as u8,
             1 => bytes.truncate(at),
             _ => bytes.insert(at.min(bytes.len()), 255),
         }
@@ -131,10 +133,10 @@ fn any_bytes(numbers: &mut Seeded, sound: &[Vec<u8>]) -> Vec<u8> {
 
 #[test]
 fn decoding_random_bytes_never_panics() {
-    let (mut numbers, sound) = (Seeded::new(42), sound());
+    let (mut rng, valid_messages) = (SeededRng::new(42), valid_messages());
     let (mut values, mut errors) = (0_u32, 0_u32);
     for _ in 0..200_000 {
-        let bytes = any_bytes(&mut numbers, &sound);
+        let bytes = any_bytes(&mut rng, &valid_messages);
         match codec::decode::<Message>(&bytes) {
             // A decoded value must round-trip.
             Ok(message) => {

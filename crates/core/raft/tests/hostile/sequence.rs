@@ -13,7 +13,7 @@ use types::raft::{
 };
 
 /// A source of random numbers.
-pub(crate) trait Numbers {
+pub(crate) trait RandomSource {
     /// A number from 0 to `bound - 1`.
     fn below(&mut self, bound: u64) -> u64;
 
@@ -37,11 +37,11 @@ pub(crate) const LIMITS: Limits = Limits {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Counts {
     /// Messages that the peer accepted.
-    pub(crate) taken: u64,
+    pub(crate) accepted: u64,
     /// Messages that the peer rejected with an error.
-    pub(crate) refused: u64,
+    pub(crate) rejected: u64,
     /// The number of events after which the peer was leader.
-    pub(crate) led: u64,
+    pub(crate) as_leader: u64,
 }
 
 /// Sends random messages to a peer, with random timers, proposals and disk writes in between.
@@ -49,36 +49,36 @@ pub(crate) struct Counts {
 /// # Panics
 ///
 /// Panics if a rejected message changes the peer's state or a limit is exceeded.
-pub(crate) fn run(numbers: &mut dyn Numbers, messages: usize) -> Counts {
-    if numbers.one_in(2) {
-        Driven::new(numbers, Instrumented::TRACED).run_messages(numbers, messages)
+pub(crate) fn run(rng: &mut dyn RandomSource, messages: usize) -> Counts {
+    if rng.one_in(2) {
+        Driver::new(rng, Instrumented::TRACED).run_messages(rng, messages)
     } else {
-        Driven::new(numbers, Uninstrumented).run_messages(numbers, messages)
+        Driver::new(rng, Uninstrumented).run_messages(rng, messages)
     }
 }
 
-struct Driven<O: Instrumentation> {
+struct Driver<O: Instrumentation> {
     node: RawNode<O>,
     /// The numbers of Readys that are being written.
-    open: Vec<u64>,
+    pending_writes: Vec<u64>,
     /// The index to apply after these writes.
     to_apply: LogIndex,
     clock_us: u64,
     counts: Counts,
 }
 
-impl<O: Instrumentation> Driven<O> {
-    fn new(numbers: &mut dyn Numbers, instrumentation: O) -> Self {
-        let preset = Preset::ALL[usize::try_from(numbers.below(3)).expect("three")];
-        let voters = (1..=1 + numbers.below(5)).map(PeerId::new).collect();
+impl<O: Instrumentation> Driver<O> {
+    fn new(rng: &mut dyn RandomSource, instrumentation: O) -> Self {
+        let preset = Preset::ALL[usize::try_from(rng.below(3)).expect("out of range")];
+        let voters = (1..=1 + rng.below(5)).map(PeerId::new).collect();
         let lease = Lease {
             duration_us: 900,
             refusal_us: 1_000,
         };
         let config = Config {
             limits: LIMITS,
-            lease: numbers.one_in(3).then_some(lease),
-            seed: numbers.below(1_000),
+            lease: rng.one_in(3).then_some(lease),
+            seed: rng.below(1_000),
             ..Config::preset(preset, PeerId::new(1), voters)
         };
         let restored = Restored {
@@ -92,81 +92,81 @@ impl<O: Instrumentation> Driven<O> {
         };
         Self {
             node: RawNode::with_instrumentation(config, restored, instrumentation)
-                .expect("a sound start"),
-            open: Vec::new(),
+                .expect("failed to start"),
+            pending_writes: Vec::new(),
             to_apply: LogIndex::ZERO,
             clock_us: 0,
             counts: Counts::default(),
         }
     }
 
-    fn run_messages(mut self, numbers: &mut dyn Numbers, messages: usize) -> Counts {
+    fn run_messages(mut self, rng: &mut dyn RandomSource, messages: usize) -> Counts {
         for _ in 0..messages {
-            self.disturb(numbers);
-            let message = self.any_message(numbers);
+            self.random_host_action(rng);
+            let message = self.any_message(rng);
             let before = codec::hash_of(&self.node);
             if self.node.step(message).is_err() {
-                self.counts.refused += 1;
+                self.counts.rejected += 1;
                 let after = codec::hash_of(&self.node);
-                assert_eq!(before, after, "a refused message changed something");
+                assert_eq!(before, after, "a rejected message changed the state");
             } else {
-                self.counts.taken += 1;
+                self.counts.accepted += 1;
             }
-            self.check();
+            self.check_invariants();
         }
         self.counts
     }
 
     /// Performs one random host action.
-    fn disturb(&mut self, numbers: &mut dyn Numbers) {
-        match numbers.below(16) {
+    fn random_host_action(&mut self, rng: &mut dyn RandomSource) {
+        match rng.below(16) {
             0 => {
-                self.clock_us += numbers.below(500);
+                self.clock_us += rng.below(500);
                 self.node.set_clock(self.clock_us);
                 self.node
-                    .advance_ticks(u32::try_from(numbers.below(25)).expect("few"));
+                    .advance_ticks(u32::try_from(rng.below(25)).expect("out of range"));
             }
             1 => self.node.campaign(),
             2 => {
-                let size = usize::try_from(numbers.below(100)).expect("few");
+                let size = usize::try_from(rng.below(100)).expect("out of range");
                 let _ = self.node.propose(Bytes::from(vec![7; size]));
             }
             3 => {
-                let _ = self.node.propose_conf_change(&any_change(numbers));
+                let _ = self.node.propose_conf_change(&any_change(rng));
             }
             4 => {
-                let _ = self.node.transfer_leader(PeerId::new(numbers.below(7)));
+                let _ = self.node.transfer_leader(PeerId::new(rng.below(7)));
             }
             5 => {
-                let _ = self.node.read_index(ReadId(numbers.below(9)));
+                let _ = self.node.read_index(ReadId(rng.below(9)));
             }
             6 => {
-                let _ = self.node.compact(LogIndex::new(numbers.below(12)));
+                let _ = self.node.compact(LogIndex::new(rng.below(12)));
             }
             7 => self.node.forget_leader(),
             8 => self
                 .node
-                .report_snapshot(PeerId::new(numbers.below(7)), numbers.one_in(2)),
-            9..=11 => self.take(),
+                .report_snapshot(PeerId::new(rng.below(7)), rng.one_in(2)),
+            9..=11 => self.take_ready(),
             12..=13 => self.persist(),
             _ => {}
         }
         if self.node.role() == types::raft::Role::Leader {
-            self.counts.led += 1;
+            self.counts.as_leader += 1;
         }
     }
 
-    fn take(&mut self) {
+    fn take_ready(&mut self) {
         let Some(ready) = self.node.ready() else {
             return;
         };
         check_ready(&ready);
-        self.open.push(ready.number);
+        self.pending_writes.push(ready.number);
         if let Some(snapshot) = &ready.snapshot {
             self.to_apply = snapshot.last.index;
         }
         for entry in &ready.committed {
-            if let Some(change) = raft::conf_change_of(entry) {
+            if let Some(change) = raft::decode_conf_change(entry) {
                 let _ = self.node.apply_conf_change(&change);
             }
             self.to_apply = entry.index;
@@ -186,14 +186,14 @@ impl<O: Instrumentation> Driven<O> {
     }
 
     fn persist(&mut self) {
-        if let Some(last) = self.open.last().copied() {
-            self.open.clear();
+        if let Some(last) = self.pending_writes.last().copied() {
+            self.pending_writes.clear();
             self.node.persisted(last);
             self.node.applied(self.to_apply);
         }
     }
 
-    fn check(&self) {
+    fn check_invariants(&self) {
         let (node, log) = (&self.node, self.node.log());
         assert!(node.applied_index() <= node.commit() && node.commit() <= log.last_index());
         assert!(node.applied_index() <= log.persisted() && log.persisted() <= log.last_index());
@@ -206,144 +206,135 @@ impl<O: Instrumentation> Driven<O> {
                 follower.in_flight() <= LIMITS.in_flight_appends,
                 "{follower:?}"
             );
-            let most = LIMITS.in_flight_bytes + LIMITS.append_bytes.max(100);
-            assert!(follower.in_flight_bytes() <= most, "{follower:?}");
+            let max_bytes = LIMITS.in_flight_bytes + LIMITS.append_bytes.max(100);
+            assert!(follower.in_flight_bytes() <= max_bytes, "{follower:?}");
         }
     }
 
-    fn any_message(&self, numbers: &mut dyn Numbers) -> Message {
-        let from = numbers.below(7);
-        let to = if numbers.one_in(50) { 2 } else { 1 };
+    fn any_message(&self, rng: &mut dyn RandomSource) -> Message {
+        let from = rng.below(7);
+        let to = if rng.one_in(50) { 2 } else { 1 };
         Message {
             from: PeerId::new(from),
             to: PeerId::new(to),
-            term: self.near_term(numbers),
-            body: self.any_body(numbers),
+            term: self.near_term(rng),
+            body: self.any_body(rng),
         }
     }
 
     /// Returns a term that is usually near the peer's own, because most others are rejected
     /// immediately.
-    fn near_term(&self, numbers: &mut dyn Numbers) -> Term {
+    fn near_term(&self, rng: &mut dyn RandomSource) -> Term {
         let own = self.node.term().get();
-        match numbers.below(40) {
-            0 => Term::new(types::id::MAX_SAFE - numbers.below(3)),
-            1 => Term::new(raft::TERM_OR_INDEX_MAX + numbers.below(2)),
+        match rng.below(40) {
+            0 => Term::new(types::id::MAX_SAFE - rng.below(3)),
+            1 => Term::new(raft::MAX_TERM_OR_INDEX + rng.below(2)),
             2 => Term::ZERO,
-            3..=7 => Term::new(own.saturating_sub(numbers.below(3))),
-            8..=10 => Term::new(
-                own.saturating_add(numbers.below(3))
-                    .min(types::id::MAX_SAFE),
-            ),
+            3..=7 => Term::new(own.saturating_sub(rng.below(3))),
+            8..=10 => Term::new(own.saturating_add(rng.below(3)).min(types::id::MAX_SAFE)),
             _ => Term::new(own),
         }
     }
 
-    fn near_index(&self, numbers: &mut dyn Numbers) -> LogIndex {
+    fn near_index(&self, rng: &mut dyn RandomSource) -> LogIndex {
         let last = self.node.log().last_index().get();
-        LogIndex::new(match numbers.below(60) {
-            0 => types::id::MAX_SAFE - numbers.below(3),
-            1 => raft::TERM_OR_INDEX_MAX + numbers.below(2),
-            2 => numbers.below(types::id::MAX_SAFE),
+        LogIndex::new(match rng.below(60) {
+            0 => types::id::MAX_SAFE - rng.below(3),
+            1 => raft::MAX_TERM_OR_INDEX + rng.below(2),
+            2 => rng.below(types::id::MAX_SAFE),
             3..=20 => last,
             21..=25 => last.saturating_add(1).min(types::id::MAX_SAFE),
-            _ => last.saturating_sub(numbers.below(6)),
+            _ => last.saturating_sub(rng.below(6)),
         })
     }
 
-    fn near_position(&self, numbers: &mut dyn Numbers) -> LogPosition {
-        let index = self.near_index(numbers);
+    fn near_position(&self, rng: &mut dyn RandomSource) -> LogPosition {
+        let index = self.near_index(rng);
         let term = match self.node.log().term(index) {
-            Some(term) if !numbers.one_in(6) => term,
-            _ => self.near_term(numbers),
+            Some(term) if !rng.one_in(6) => term,
+            _ => self.near_term(rng),
         };
         LogPosition { index, term }
     }
 
-    fn any_body(&self, numbers: &mut dyn Numbers) -> MessageBody {
-        match numbers.below(16) {
+    fn any_body(&self, rng: &mut dyn RandomSource) -> MessageBody {
+        match rng.below(16) {
             0 => MessageBody::PreVote {
-                last: self.near_position(numbers),
-                commit: self.near_position(numbers),
+                last: self.near_position(rng),
+                commit: self.near_position(rng),
             },
             1 => MessageBody::PreVoteResponse {
-                granted: numbers.one_in(2),
-                commit: self.near_position(numbers),
+                granted: rng.one_in(2),
+                commit: self.near_position(rng),
             },
             2 => MessageBody::RequestVote {
-                last: self.near_position(numbers),
-                transfer: numbers.one_in(3),
-                commit: self.near_position(numbers),
+                last: self.near_position(rng),
+                transfer: rng.one_in(3),
+                commit: self.near_position(rng),
             },
             3 | 4 => MessageBody::RequestVoteResponse {
-                granted: !numbers.one_in(4),
-                commit: self.near_position(numbers),
+                granted: !rng.one_in(4),
+                commit: self.near_position(rng),
             },
-            5..=7 => self.any_append(numbers),
+            5..=7 => self.any_append(rng),
             8 | 9 => MessageBody::AppendResponse {
-                result: self.any_result(numbers),
+                result: self.any_result(rng),
             },
             10 => MessageBody::Heartbeat {
-                commit: self.near_index(numbers),
-                round: numbers.below(9),
+                commit: self.near_index(rng),
+                round: rng.below(9),
             },
             11 => MessageBody::HeartbeatResponse {
-                commit: self.near_index(numbers),
-                last: self.near_index(numbers),
-                round: numbers.below(9),
+                commit: self.near_index(rng),
+                last: self.near_index(rng),
+                round: rng.below(9),
             },
             12 => MessageBody::Snapshot {
                 snapshot: Box::new(Snapshot {
-                    last: self.near_position(numbers),
-                    conf_state: any_conf_state(numbers),
+                    last: self.near_position(rng),
+                    conf_state: any_conf_state(rng),
                     ..Snapshot::default()
                 }),
             },
             13 => MessageBody::TimeoutNow,
             14 => MessageBody::TransferLeader {
-                transferee: PeerId::new(numbers.below(7)),
+                transferee: PeerId::new(rng.below(7)),
             },
-            _ if numbers.one_in(2) => MessageBody::ReadIndex {
-                id: ReadId(numbers.below(9)),
+            _ if rng.one_in(2) => MessageBody::ReadIndex {
+                id: ReadId(rng.below(9)),
             },
             _ => MessageBody::ReadIndexResponse {
-                id: ReadId(numbers.below(9)),
-                index: self.near_index(numbers),
+                id: ReadId(rng.below(9)),
+                index: self.near_index(rng),
             },
         }
     }
 
-    fn any_append(&self, numbers: &mut dyn Numbers) -> MessageBody {
-        let prev = self.near_position(numbers);
-        let term = self.near_term(numbers).get();
-        let count = numbers.below(4);
+    fn any_append(&self, rng: &mut dyn RandomSource) -> MessageBody {
+        let prev = self.near_position(rng);
+        let term = self.near_term(rng).get();
+        let count = rng.below(4);
         let first = prev.index.get().saturating_add(1);
         let entries = (0..count)
             .map(|nth| first.saturating_add(nth).min(types::id::MAX_SAFE))
-            .map(|at| {
-                entry(
-                    at,
-                    term.saturating_sub(numbers.below(8) / 7),
-                    numbers.below(30),
-                )
-            })
+            .map(|at| entry(at, term.saturating_sub(rng.below(8) / 7), rng.below(30)))
             .collect();
         MessageBody::Append {
             prev,
             entries,
-            commit: self.near_index(numbers),
+            commit: self.near_index(rng),
         }
     }
 
-    fn any_result(&self, numbers: &mut dyn Numbers) -> AppendResult {
-        match numbers.below(5) {
+    fn any_result(&self, rng: &mut dyn RandomSource) -> AppendResult {
+        match rng.below(5) {
             0 => AppendResult::Stale,
             1 => AppendResult::Rejected {
-                refused: self.near_index(numbers),
-                hint: self.near_position(numbers),
+                refused: self.near_index(rng),
+                hint: self.near_position(rng),
             },
             _ => AppendResult::Matched {
-                index: self.near_index(numbers),
+                index: self.near_index(rng),
             },
         }
     }
@@ -362,7 +353,7 @@ fn check_ready(ready: &Ready) {
 }
 
 fn entry(at: u64, term: u64, size: u64) -> Entry {
-    let size = usize::try_from(size).expect("few");
+    let size = usize::try_from(size).expect("out of range");
     Entry {
         term: Term::new(term),
         index: LogIndex::new(at),
@@ -371,10 +362,10 @@ fn entry(at: u64, term: u64, size: u64) -> Entry {
     }
 }
 
-fn any_change(numbers: &mut dyn Numbers) -> ConfChange {
-    let changes = (0..numbers.below(4)).map(|_| {
-        let peer = PeerId::new(numbers.below(7));
-        match numbers.below(3) {
+fn any_change(rng: &mut dyn RandomSource) -> ConfChange {
+    let changes = (0..rng.below(4)).map(|_| {
+        let peer = PeerId::new(rng.below(7));
+        match rng.below(3) {
             0 => SingleChange::AddVoter(peer),
             1 => SingleChange::AddLearner(peer),
             _ => SingleChange::Remove(peer),
@@ -382,7 +373,7 @@ fn any_change(numbers: &mut dyn Numbers) -> ConfChange {
     });
     ConfChange {
         changes: changes.collect(),
-        transition: match numbers.below(3) {
+        transition: match rng.below(3) {
             0 => Transition::Auto,
             1 => Transition::JointImplicit,
             _ => Transition::JointExplicit,
@@ -391,13 +382,13 @@ fn any_change(numbers: &mut dyn Numbers) -> ConfChange {
     }
 }
 
-fn any_conf_state(numbers: &mut dyn Numbers) -> ConfState {
-    if numbers.one_in(2) {
-        return ConfState::of_voters([1, 2, 3].map(PeerId::new).to_vec());
+fn any_conf_state(rng: &mut dyn RandomSource) -> ConfState {
+    if rng.one_in(2) {
+        return ConfState::from_voters([1, 2, 3].map(PeerId::new).to_vec());
     }
     let mut peers = || {
-        (0..numbers.below(4))
-            .map(|_| PeerId::new(numbers.below(7)))
+        (0..rng.below(4))
+            .map(|_| PeerId::new(rng.below(7)))
             .collect()
     };
     ConfState {
@@ -405,6 +396,6 @@ fn any_conf_state(numbers: &mut dyn Numbers) -> ConfState {
         learners: peers(),
         outgoing: peers(),
         learners_next: peers(),
-        auto_leave: numbers.one_in(2),
+        auto_leave: rng.one_in(2),
     }
 }

@@ -12,7 +12,7 @@ use super::{Acknowledged, Finding, disk::Replica};
 use crate::{
     apply,
     data::Data,
-    peer::{read_proposal, read_request},
+    peer::{decode_proposal, decode_request},
     rows::escape_bytes,
     rules::CORRECT,
 };
@@ -20,9 +20,9 @@ use crate::{
 /// Compares every pair of replicas of each region.
 pub(super) fn check(replicas: &[Replica], findings: &mut Vec<Finding>) {
     for group in by_region(replicas).values() {
-        for (at, one) in group.iter().enumerate() {
-            for other in &group[at + 1..] {
-                compare(one, other, findings);
+        for (at, left) in group.iter().enumerate() {
+            for right in &group[at + 1..] {
+                compare(left, right, findings);
             }
         }
     }
@@ -37,25 +37,25 @@ fn by_region(replicas: &[Replica]) -> BTreeMap<RegionId, Vec<&Replica>> {
     groups
 }
 
-fn compare(one: &Replica, other: &Replica, findings: &mut Vec<Finding>) {
-    let (a, b) = (&one.state.region, &other.state.region);
+fn compare(left: &Replica, right: &Replica, findings: &mut Vec<Finding>) {
+    let (a, b) = (&left.state.region, &right.state.region);
     if a.epoch == b.epoch && a != b {
         findings.push(Finding::ShapesDiffer {
             region: a.id,
-            one: one.store,
-            other: other.store,
+            one: left.store,
+            other: right.store,
         });
     }
-    compare_logs(one, other, findings);
-    compare_data(one, other, findings);
+    compare_logs(left, right, findings);
+    compare_data(left, right, findings);
 }
 
 /// Zips the entries at the indexes that both logs contain, in index order.
-fn shared<'a>(
-    one: &'a Replica,
-    other: &'a Replica,
+fn shared_entries<'a>(
+    left: &'a Replica,
+    right: &'a Replica,
 ) -> impl DoubleEndedIterator<Item = (&'a Entry, &'a Entry)> {
-    let first = one.apply.truncated.index.max(other.apply.truncated.index);
+    let first = left.apply.truncated.index.max(right.apply.truncated.index);
     let entries = |replica: &'a Replica| {
         let skip = first.since(replica.apply.truncated.index);
         replica
@@ -63,14 +63,18 @@ fn shared<'a>(
             .iter()
             .skip(usize::try_from(skip).unwrap_or(usize::MAX))
     };
-    entries(one).zip(entries(other))
+    entries(left).zip(entries(right))
 }
 
-fn compare_logs(one: &Replica, other: &Replica, findings: &mut Vec<Finding>) {
-    let region = one.state.region.id;
-    let (one_store, other_store) = (one.store, other.store);
-    let committed = one.raft.hard_state.commit.min(other.raft.hard_state.commit);
-    let pairs: Vec<(&Entry, &Entry)> = shared(one, other).collect();
+fn compare_logs(left: &Replica, right: &Replica, findings: &mut Vec<Finding>) {
+    let region = left.state.region.id;
+    let (one_store, other_store) = (left.store, right.store);
+    let committed = left
+        .raft
+        .hard_state
+        .commit
+        .min(right.raft.hard_state.commit);
+    let pairs: Vec<(&Entry, &Entry)> = shared_entries(left, right).collect();
     let agree = pairs.iter().rev().find(|(a, b)| a.term == b.term);
     let agree = agree.map_or(LogIndex::ZERO, |(a, _)| a.index);
     for (a, b) in pairs.into_iter().filter(|(a, b)| a != b) {
@@ -105,11 +109,11 @@ fn compare_logs(one: &Replica, other: &Replica, findings: &mut Vec<Finding>) {
 
 /// Compares the data at the higher of the two applied indexes. The lagging replica first replays
 /// its own log up to that index, provided that those entries are known to be committed.
-fn compare_data(one: &Replica, other: &Replica, findings: &mut Vec<Finding>) {
-    let (behind, ahead) = if one.apply.applied <= other.apply.applied {
-        (one, other)
+fn compare_data(left: &Replica, right: &Replica, findings: &mut Vec<Finding>) {
+    let (behind, ahead) = if left.apply.applied <= right.apply.applied {
+        (left, right)
     } else {
-        (other, one)
+        (right, left)
     };
     let applied = ahead.apply.applied;
     if behind.raft.hard_state.commit < applied || behind.raft.last.index < applied {
@@ -127,9 +131,9 @@ fn compare_data(one: &Replica, other: &Replica, findings: &mut Vec<Finding>) {
         return;
     };
     findings.push(Finding::DataDiffer {
-        region: one.state.region.id,
-        one: one.store,
-        other: other.store,
+        region: left.state.region.id,
+        one: left.store,
+        other: right.store,
         applied,
         key,
     });
@@ -143,7 +147,7 @@ fn replay(replica: &Replica, to: LogIndex) -> (Data, LogIndex) {
         if entry.index <= replica.apply.applied || entry.index > to {
             continue;
         }
-        match read_proposal(entry) {
+        match decode_proposal(entry) {
             Some(Proposal::Request(request)) => {
                 let region = &replica.state.region;
                 // A rejected command has no effect, as on a running store.
@@ -157,8 +161,8 @@ fn replay(replica: &Replica, to: LogIndex) -> (Data, LogIndex) {
     (data, reached)
 }
 
-fn first_difference(one: &Data, other: &Data) -> Option<String> {
-    let (mut ours, mut theirs) = (one.all(), other.all());
+fn first_difference(left: &Data, right: &Data) -> Option<String> {
+    let (mut ours, mut theirs) = (left.iter(), right.iter());
     loop {
         let (a, b) = (ours.next(), theirs.next());
         if a == b {
@@ -173,16 +177,16 @@ fn first_difference(one: &Data, other: &Data) -> Option<String> {
 
 /// A replica's data with its whole log applied, plus every write in that log. The data alone is not
 /// enough, because uncommitted entries at the tail may have overwritten a committed write.
-struct Held<'a> {
+struct ReplicaWrites<'a> {
     replica: &'a Replica,
     data: Data,
     logged: BTreeSet<Acknowledged>,
 }
 
-impl<'a> Held<'a> {
+impl<'a> ReplicaWrites<'a> {
     fn new(replica: &'a Replica) -> Self {
-        let requests = replica.entries.iter().filter_map(read_request);
-        let writes = requests.flat_map(|request| writes(request.command));
+        let requests = replica.entries.iter().filter_map(decode_request);
+        let writes = requests.flat_map(|request| blind_writes(request.command));
         Self {
             replica,
             data: replay(replica, replica.raft.last.index).0,
@@ -190,13 +194,13 @@ impl<'a> Held<'a> {
         }
     }
 
-    fn holds(&self, write: &Acknowledged) -> bool {
+    fn contains(&self, write: &Acknowledged) -> bool {
         self.data.get(write.cf, &write.key) == write.value.as_ref() || self.logged.contains(write)
     }
 }
 
 /// Returns the writes of a command whose new values do not depend on the existing ones.
-fn writes(command: Command) -> Vec<Acknowledged> {
+fn blind_writes(command: Command) -> Vec<Acknowledged> {
     let write = |cf, key, value| Acknowledged { cf, key, value };
     match command {
         Command::Put { cf, key, value } => vec![write(cf, key, Some(value))],
@@ -222,15 +226,15 @@ pub(super) fn check_acknowledged(
     if acknowledged.is_empty() {
         return;
     }
-    let held: Vec<Held<'_>> = replicas.iter().map(Held::new).collect();
+    let states: Vec<ReplicaWrites<'_>> = replicas.iter().map(ReplicaWrites::new).collect();
     for write in acknowledged {
-        let homes = held
+        let candidates = states
             .iter()
-            .filter(|held| held.replica.state.region.contains(&write.key));
+            .filter(|state| state.replica.state.region.contains(&write.key));
         let (mut peers, mut holders) = (0, 0);
-        for home in homes {
-            peers = peers.max(home.replica.state.region.peers.len() as u64);
-            holders += u64::from(home.holds(write));
+        for candidate in candidates {
+            peers = peers.max(candidate.replica.state.region.peers.len() as u64);
+            holders += u64::from(candidate.contains(write));
         }
         if holders <= peers / 2 {
             findings.push(Finding::AcknowledgedLost {

@@ -13,7 +13,7 @@ use super::{Finding, RegionSummary, StoreSummary};
 use crate::{
     contents::{self, Contents, Inconsistency, RegionRows},
     data::Data,
-    peer::{read_proposal, snapshot::Installing},
+    peer::{decode_proposal, snapshot::Installing},
     rows::{self, ApplyState, PeerState, RaftState, RegionState},
     sessions::Sessions,
 };
@@ -35,7 +35,7 @@ pub(super) fn check(
     image: &DiskImage,
     findings: &mut Vec<Finding>,
 ) -> (StoreSummary, Vec<Replica>) {
-    let contents = read(store, image, findings);
+    let contents = read_contents(store, image, findings);
     let mut summary = StoreSummary {
         store,
         rows: image.rows.len() as u64,
@@ -43,27 +43,25 @@ pub(super) fn check(
         pairs: contents.data.len() as u64,
         regions: Vec::new(),
     };
-    let mut data_of = data_by_region(store, &contents, findings);
+    let mut region_data = data_by_region(store, &contents, findings);
     let mut replicas = Vec::new();
     for (region, rows) in &contents.regions {
-        findings.extend(
-            rows_of_removed_peer(rows).map(|what| Finding::Contradiction {
-                store,
-                region: *region,
-                reason: format!("its peer was removed and left its {what}"),
-            }),
-        );
+        findings.extend(leftover_rows(rows).map(|kind| Finding::Contradiction {
+            store,
+            region: *region,
+            reason: format!("its peer was removed and left its {kind}"),
+        }));
     }
-    let holds_range = |rows: &RegionRows| {
+    let owns_range = |rows: &RegionRows| {
         let state = rows.region.as_ref().map(|state| state.state);
         state.is_none_or(has_range)
     };
     let regions = contents.regions.iter();
-    for (id, rows) in regions.filter(|(_, rows)| holds_range(rows)) {
-        let data = data_of.remove(id).unwrap_or_default();
-        let mut found = Vec::new();
-        let replica = check_region(store, rows, data, &mut found);
-        findings.extend(found.into_iter().map(|reason| Finding::Contradiction {
+    for (id, rows) in regions.filter(|(_, rows)| owns_range(rows)) {
+        let data = region_data.remove(id).unwrap_or_default();
+        let mut problems = Vec::new();
+        let replica = check_region(store, rows, data, &mut problems);
+        findings.extend(problems.into_iter().map(|reason| Finding::Contradiction {
             store,
             region: *id,
             reason,
@@ -81,7 +79,7 @@ const fn has_range(state: PeerState) -> bool {
 }
 
 /// Decodes every valid row. Returns empty contents if the disk has a newer format version.
-fn read(store: StoreId, image: &DiskImage, findings: &mut Vec<Finding>) -> Contents {
+fn read_contents(store: StoreId, image: &DiskImage, findings: &mut Vec<Finding>) -> Contents {
     let mut contents = Contents::default();
     for pair in image.rows.windows(2) {
         if pair[0].key >= pair[1].key {
@@ -93,7 +91,7 @@ fn read(store: StoreId, image: &DiskImage, findings: &mut Vec<Finding>) -> Conte
     let ident_first = image.rows.iter().filter(is_ident);
     let others = image.rows.iter().filter(|row| !is_ident(row));
     for row in ident_first.chain(others) {
-        if let Err(damage) = contents.take(row) {
+        if let Err(damage) = contents.add_row(row) {
             let is_newer = matches!(damage, Stop::NewerDisk { .. });
             findings.push(Finding::BadRow { store, damage });
             if is_newer {
@@ -122,9 +120,9 @@ fn read(store: StoreId, image: &DiskImage, findings: &mut Vec<Finding>) -> Conte
 }
 
 /// Lists the kinds of rows that should have been deleted with a removed peer but are still on disk.
-fn rows_of_removed_peer(rows: &RegionRows) -> impl Iterator<Item = &'static str> {
+fn leftover_rows(rows: &RegionRows) -> impl Iterator<Item = &'static str> {
     let state = rows.region.as_ref().map(|state| state.state);
-    let is_gone = matches!(state, Some(PeerState::Tombstone { .. }));
+    let is_removed = matches!(state, Some(PeerState::Tombstone { .. }));
     let left = [
         ("log", !rows.runs.is_empty()),
         ("raft state", rows.raft.is_some()),
@@ -137,8 +135,8 @@ fn rows_of_removed_peer(rows: &RegionRows) -> impl Iterator<Item = &'static str>
     ];
     let left = left
         .into_iter()
-        .filter(move |(_, is_there)| is_gone && *is_there);
-    left.map(|(what, _)| what)
+        .filter(move |(_, exists)| is_removed && *exists);
+    left.map(|(kind, _)| kind)
 }
 
 /// Groups the data by region. Keys outside every region are reported as findings.
@@ -147,7 +145,7 @@ fn data_by_region(
     contents: &Contents,
     findings: &mut Vec<Finding>,
 ) -> BTreeMap<RegionId, Data> {
-    let mut data_of: BTreeMap<RegionId, Data> = BTreeMap::new();
+    let mut region_data: BTreeMap<RegionId, Data> = BTreeMap::new();
     for ((cf, key), value) in &contents.data {
         let owner = contents.regions.iter().find(|(_, rows)| {
             let state = rows.region.as_ref();
@@ -156,7 +154,7 @@ fn data_by_region(
         });
         match owner {
             Some((id, _)) => {
-                let data = data_of.entry(*id).or_default();
+                let data = region_data.entry(*id).or_default();
                 data.load(*cf, key, value.clone());
             }
             None => findings.push(Finding::StrayKey {
@@ -165,16 +163,16 @@ fn data_by_region(
             }),
         }
     }
-    data_of
+    region_data
 }
 
 fn check_region(
     store: StoreId,
     rows: &RegionRows,
     data: Data,
-    found: &mut Vec<String>,
+    problems: &mut Vec<String>,
 ) -> Option<Replica> {
-    let mut missing = |name| found.push(Inconsistency::Missing(name).to_string());
+    let mut missing = |name| problems.push(Inconsistency::Missing(name).to_string());
     if rows.region.is_none() {
         missing("region state");
     }
@@ -186,14 +184,14 @@ fn check_region(
     }
     let (state, raft, apply) = (rows.region.clone()?, rows.raft?, rows.apply?);
     if state.region.peer_on(store).is_none() {
-        found.push(format!("the region has no peer on {store}"));
+        problems.push(format!("the region has no peer on {store}"));
     }
     let contradictions = contents::check_states(&raft, &apply);
-    found.extend(contradictions.iter().map(ToString::to_string));
+    problems.extend(contradictions.iter().map(ToString::to_string));
     let entries = match contents::join_runs(&rows.runs, apply.truncated, raft.last) {
         Ok(entries) => entries,
         Err(contradiction) => {
-            found.push(contradiction.to_string());
+            problems.push(contradiction.to_string());
             return None;
         }
     };
@@ -204,19 +202,19 @@ fn check_region(
     let mut data = data;
     if state.state == PeerState::Applying {
         // The data rows may be partially installed; only the snapshot has the complete data.
-        match Installing::of_rows(rows) {
+        match Installing::from_rows(rows) {
             Some(installing) => (data, sessions) = installing.into_parts(),
-            None => found.push("its snapshot is applying, and cannot be read".to_owned()),
+            None => problems.push("its snapshot is applying, and cannot be read".to_owned()),
         }
     }
     for entry in &entries {
-        let is_sound = match entry.kind {
+        let is_valid = match entry.kind {
             EntryKind::NoOp => entry.data.is_empty(),
-            EntryKind::Normal => read_proposal(entry).is_some(),
-            EntryKind::ConfChange => raft::conf_change_of(entry).is_some(),
+            EntryKind::Normal => decode_proposal(entry).is_some(),
+            EntryKind::ConfChange => raft::decode_conf_change(entry).is_some(),
         };
-        if !is_sound {
-            found.push(format!("entry {} has no command", entry.index));
+        if !is_valid {
+            problems.push(format!("entry {} has no command", entry.index));
         }
     }
     Some(Replica {

@@ -22,8 +22,10 @@ pub use finding::Finding;
 /// that another client may have overwritten since.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Acknowledged {
+    /// The column family. Defaults to `Default` when deserialized.
     #[serde(default)]
     pub cf: ColumnFamily,
+    /// The key that was written.
     pub key: Bytes,
     /// The value written, or `None` if the key was deleted.
     pub value: Option<Bytes>,
@@ -49,6 +51,7 @@ impl Report {
 /// A summary of one disk.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StoreSummary {
+    /// The store that the disk was exported from.
     pub store: StoreId,
     /// The total number of rows.
     pub rows: u64,
@@ -56,18 +59,22 @@ pub struct StoreSummary {
     pub cycle: Cycle,
     /// The number of keys.
     pub pairs: u64,
+    /// One summary per initialized peer whose rows are readable, sorted by region ID.
     pub regions: Vec<RegionSummary>,
 }
 
 /// A summary of one peer's rows.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RegionSummary {
+    /// The region that the rows belong to.
     pub region: RegionId,
     /// The peer on this store, or `None` if the store is not a member of the region.
     pub peer: Option<PeerId>,
+    /// The persisted term, vote and commit index.
     pub hard_state: HardState,
     /// The last log entry.
     pub last: LogPosition,
+    /// The persisted applied index, which can lag behind the one in memory.
     pub applied: LogIndex,
     /// The number of log rows. Each row holds one or more entries.
     pub runs: u64,

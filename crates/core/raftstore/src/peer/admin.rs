@@ -15,7 +15,7 @@ use super::{Peer, PeerContext};
 
 impl Peer {
     /// Starts an admin command. Returns [`AdminState::Pending`] if it completes asynchronously.
-    pub(crate) fn administer(
+    pub(crate) fn handle_admin_command(
         &mut self,
         command: &AdminCommand,
         ctx: &mut PeerContext<'_>,
@@ -62,12 +62,12 @@ impl Peer {
                 self.propose_change(std::slice::from_ref(step), false, ctx)
             }
             OperatorStep::TransferLeader { to } => self.transfer_leader(to.id),
-            OperatorStep::Split { key: Some(key) } => self.ask_split(key.clone(), ctx),
+            OperatorStep::Split { key: Some(key) } => self.request_split(key.clone(), ctx),
             OperatorStep::Split { key: None } => {
                 self.check_leader()?;
                 let middle = self.data.find_split_key(self.data.bytes() / 2);
                 let middle = middle.filter(|key| *key > self.region.start);
-                self.ask_split(middle.ok_or(AdminError::TooFewKeys)?, ctx)
+                self.request_split(middle.ok_or(AdminError::TooFewKeys)?, ctx)
             }
         }
     }
@@ -75,7 +75,7 @@ impl Peer {
     pub(super) fn check_leader(&self) -> Result<(), AdminError> {
         match self.raft.role() {
             Role::Leader => Ok(()),
-            _ => Err(AdminError::NotLeader(self.name.store)),
+            _ => Err(AdminError::NotLeader(self.meta.store)),
         }
     }
 
@@ -92,7 +92,7 @@ impl Peer {
         if self.raft.role() == Role::Leader {
             return Err(AdminError::NoChange);
         }
-        if !self.raft.conf_state().is_voter(self.name.id) {
+        if !self.raft.conf_state().is_voter(self.meta.id) {
             return Err(AdminError::NotVoter);
         }
         self.raft.campaign();
@@ -124,7 +124,7 @@ impl Peer {
     }
 
     /// Asks the scheduler to allocate IDs for a split at `key`.
-    pub(super) fn ask_split(
+    pub(super) fn request_split(
         &self,
         key: Bytes,
         ctx: &mut PeerContext<'_>,
@@ -226,7 +226,7 @@ impl Peer {
     pub(super) const fn admin_error(&self, error: &ProposeError) -> AdminError {
         match error {
             ProposeError::NotLeader { .. } | ProposeError::Removed => {
-                AdminError::NotLeader(self.name.store)
+                AdminError::NotLeader(self.meta.store)
             }
             ProposeError::Transferring { .. } => AdminError::TransferInProgress,
             ProposeError::TooMuchUncommitted { .. } => AdminError::Busy,

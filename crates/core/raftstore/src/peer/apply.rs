@@ -8,10 +8,10 @@ use types::{
     view::FactBody,
 };
 
-use super::{Peer, PeerContext, housekeeping::RETAINED_LOG_BYTES, read_proposal};
+use super::{Peer, PeerContext, decode_proposal, housekeeping::RETAINED_LOG_BYTES};
 use crate::{
     apply,
-    rules::{AnswerCheck, AnswerVerdict, CompactionCheck},
+    rules::{CompactionCheck, ReplyCheck, ReplyVerdict},
 };
 
 impl Peer {
@@ -61,7 +61,7 @@ impl Peer {
             to,
             data_hash: self.data.hash(),
         };
-        ctx.fact(self.region.id, body);
+        ctx.push_fact(self.region.id, body);
     }
 
     fn apply_next(&mut self, entry: &Entry, ctx: &mut PeerContext<'_>) -> Result<(), Stop> {
@@ -74,7 +74,7 @@ impl Peer {
             });
         }
         let result = self.apply_entry(entry, ctx)?;
-        self.answer(entry.position(), result.as_ref(), ctx);
+        self.reply_to_pending(entry.position(), result.as_ref(), ctx);
         Ok(())
     }
 
@@ -93,7 +93,7 @@ impl Peer {
             }
             EntryKind::Normal => {}
         }
-        match read_proposal(entry).ok_or_else(|| self.no_command(entry))? {
+        match decode_proposal(entry).ok_or_else(|| self.missing_command_error(entry))? {
             Proposal::Request(request) => {
                 let (data, sessions) = (&mut self.data, &mut self.sessions);
                 let region = &self.region;
@@ -106,7 +106,7 @@ impl Peer {
         Ok(None)
     }
 
-    pub(super) fn no_command(&self, entry: &Entry) -> Stop {
+    pub(super) fn missing_command_error(&self, entry: &Entry) -> Stop {
         let reason = format!(
             "committed entry {} of {} holds no command",
             entry.index, entry.term
@@ -119,18 +119,18 @@ impl Peer {
 
     /// Replies to the client whose command was proposed at this index. If a different entry was
     /// committed there, the reply is a stale command error.
-    fn answer(
+    fn reply_to_pending(
         &mut self,
         at: LogPosition,
         result: Option<&Result<CommandResult, ReplyError>>,
         ctx: &mut PeerContext<'_>,
     ) {
-        while let Some((place, id)) = self.pop_pending(at.index) {
+        while let Some((proposed_at, id)) = self.pop_pending(at.index) {
             let stale = || Err(ReplyError::StaleCommand { term: at.term });
-            let result = match (self.rules.decide_answer)(&AnswerCheck { place, at }) {
-                AnswerVerdict::Result => result.cloned().unwrap_or_else(stale),
-                AnswerVerdict::Stale => stale(),
-                AnswerVerdict::Waits | AnswerVerdict::Forgotten => continue,
+            let result = match (self.rules.decide_reply)(&ReplyCheck { proposed_at, at }) {
+                ReplyVerdict::Result => result.cloned().unwrap_or_else(stale),
+                ReplyVerdict::Stale => stale(),
+                ReplyVerdict::Pending | ReplyVerdict::NoReply => continue,
             };
             ctx.output.replies.push(Reply { id, result });
         }
@@ -141,17 +141,20 @@ impl Peer {
     /// entry of term 4 can follow a committed entry of term 5.
     pub(super) fn reject_overwritten(&mut self, at: LogPosition, ctx: &mut PeerContext<'_>) {
         let term = at.term;
-        if term <= self.answered_term {
+        if term <= self.replied_term {
             return;
         }
-        self.answered_term = term;
-        let decide = self.rules.decide_answer;
-        self.pending.retain(|place, id| {
-            let verdict = decide(&AnswerCheck { place: *place, at });
-            if verdict == AnswerVerdict::Stale {
+        self.replied_term = term;
+        let decide = self.rules.decide_reply;
+        self.pending.retain(|proposed_at, id| {
+            let verdict = decide(&ReplyCheck {
+                proposed_at: *proposed_at,
+                at,
+            });
+            if verdict == ReplyVerdict::Stale {
                 ctx.reject(*id, ReplyError::StaleCommand { term });
             }
-            verdict == AnswerVerdict::Waits
+            verdict == ReplyVerdict::Pending
         });
     }
 

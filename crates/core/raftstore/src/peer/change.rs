@@ -20,7 +20,8 @@ impl Peer {
         entry: &Entry,
         ctx: &mut PeerContext<'_>,
     ) -> Result<(), Stop> {
-        let change = raft::conf_change_of(entry).ok_or_else(|| self.no_command(entry))?;
+        let change =
+            raft::decode_conf_change(entry).ok_or_else(|| self.missing_command_error(entry))?;
         if !(self.rules.takes_effect)(self.raft.role() == Role::Leader) {
             return Ok(());
         }
@@ -40,7 +41,8 @@ impl Peer {
                 self.region.peers.push(peer);
             }
         }
-        self.heard_at.retain(|peer, _| conf_state.contains(*peer));
+        self.last_contact
+            .retain(|peer, _| conf_state.contains(*peer));
         if !(self.rules.raises_conf_ver)(conf_state != old) {
             // Report the facts now. After a later barrier, it would be ambiguous which entry they
             // refer to.
@@ -50,22 +52,22 @@ impl Peer {
         }
         self.region.epoch.conf_ver += 1;
         self.report_applied(ctx);
-        if self.region.peer(self.name.id).is_none() {
+        if self.region.peer(self.meta.id).is_none() {
             let region = self.region.clone();
             self.region = before;
             self.is_blocked = true;
             ctx.effects.push(Effect::Removed { region });
             return Ok(());
         }
-        self.drop_first_entry();
+        self.compact_first_entry();
         // Report the facts now: the next Ready follows the barrier, and later entries may be
         // applied before it.
         self.report_raft_facts(ctx);
         let mut ops = self.flush_all();
         let state = self.region_state(PeerState::Normal);
         ops.push(self.storage.region_state_op(state));
-        self.stage(ops, ctx);
-        self.duties.report_now();
+        self.stage_barrier(ops, ctx);
+        self.tasks.schedule_heartbeat_now();
         self.report_region_change(RegionChange::Membership, ctx);
         let after = self.region.clone();
         ctx.effects.push(Effect::RegionUpdated { before, after });
@@ -74,7 +76,7 @@ impl Peer {
 
     /// Compacts the first entry if it is still in the log. A new peer needs a snapshot to learn the
     /// region's range and members, but a leader with a complete log would send it entries instead.
-    fn drop_first_entry(&mut self) {
+    fn compact_first_entry(&mut self) {
         let log = self.raft.log();
         let first = LogIndex::ZERO.next();
         if log.truncated().index < first
@@ -87,7 +89,7 @@ impl Peer {
     /// Reports Raft's pending facts without waiting for the next Ready.
     pub(super) fn report_raft_facts(&mut self, ctx: &mut PeerContext<'_>) {
         for fact in self.raft.take_facts() {
-            ctx.fact(self.region.id, FactBody::Raft(fact));
+            ctx.push_fact(self.region.id, FactBody::Raft(fact));
         }
     }
 
@@ -110,6 +112,6 @@ impl Peer {
             members,
             by,
         };
-        ctx.fact(self.region.id, body);
+        ctx.push_fact(self.region.id, body);
     }
 }

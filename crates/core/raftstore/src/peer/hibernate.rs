@@ -19,10 +19,10 @@ use super::{Effect, Peer, PeerContext};
 
 /// How long a region must be idle before its leader asks to hibernate, in minimum election
 /// timeouts.
-const IDLE_TIMEOUTS: u64 = 2;
+const IDLE_ELECTION_TIMEOUTS: u64 = 2;
 /// The factor by which hibernation lengthens the interval between region heartbeats to the
 /// scheduler.
-const REPORT_INTERVAL_FACTOR: u64 = 64;
+const HIBERNATE_HEARTBEAT_FACTOR: u64 = 64;
 
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
 pub(crate) enum HibernateState {
@@ -30,7 +30,7 @@ pub(crate) enum HibernateState {
     #[default]
     Awake,
     /// The leader has asked its followers to hibernate. Its timers are still running.
-    Asking {
+    Requesting {
         /// The tick at which the leader last asked.
         at: u64,
         /// The followers that agreed.
@@ -62,10 +62,12 @@ impl Peer {
 
     /// Returns the leader's store if this is a hibernating follower. The follower wakes if that
     /// store stops sending messages.
-    pub(crate) const fn hibernates_with(&self) -> Option<StoreId> {
+    pub(crate) const fn hibernation_leader_store(&self) -> Option<StoreId> {
         match self.hibernate_state {
             HibernateState::Following(store) => Some(store),
-            HibernateState::Awake | HibernateState::Asking { .. } | HibernateState::Leading => None,
+            HibernateState::Awake | HibernateState::Requesting { .. } | HibernateState::Leading => {
+                None
+            }
         }
     }
 
@@ -74,9 +76,11 @@ impl Peer {
         if self.hibernate_state != HibernateState::Awake {
             self.hibernate_state = HibernateState::Awake;
             self.idle.since = ticks;
-            self.duties.wake_up(ticks);
+            self.tasks.wake_up(ticks);
             // The other members were also hibernating, so do not treat them as unresponsive.
-            self.heard_at.values_mut().for_each(|heard| *heard = ticks);
+            self.last_contact
+                .values_mut()
+                .for_each(|tick| *tick = ticks);
         }
     }
 
@@ -100,25 +104,25 @@ impl Peer {
     /// heartbeats.
     pub(crate) fn wake_leader(&mut self, ctx: &mut PeerContext<'_>) {
         self.wake(ctx.ticks);
-        if let Some(leader) = self.raft.leader().and_then(|id| self.address(id)) {
+        if let Some(leader) = self.raft.leader().and_then(|id| self.find_peer(id)) {
             self.send_hibernate_message(leader, HibernateMessage::WakeUp, ctx);
         }
     }
 
     /// Sends a hibernating leader's heartbeat to the scheduler.
-    pub(crate) fn report_hibernating(&mut self, ctx: &mut PeerContext<'_>) {
+    pub(crate) fn send_hibernation_heartbeat(&mut self, ctx: &mut PeerContext<'_>) {
         self.postpone_heartbeat(ctx);
-        self.report(ctx);
+        self.send_region_heartbeat(ctx);
     }
 
     fn postpone_heartbeat(&mut self, ctx: &PeerContext<'_>) {
-        let interval = REPORT_INTERVAL_FACTOR * u64::from(ctx.options.region_heartbeat_ticks);
-        self.duties.report_at(ctx.ticks + interval);
+        let interval = HIBERNATE_HEARTBEAT_FACTOR * u64::from(ctx.options.region_heartbeat_ticks);
+        self.tasks.schedule_heartbeat(ctx.ticks + interval);
     }
 
     /// The tick of a hibernating leader's next region heartbeat, or `None` for any other peer.
-    pub(crate) fn hibernates_until(&self) -> Option<u64> {
-        (self.hibernate_state == HibernateState::Leading).then(|| self.duties.next_report())
+    pub(crate) fn hibernation_deadline(&self) -> Option<u64> {
+        (self.hibernate_state == HibernateState::Leading).then(|| self.tasks.next_heartbeat())
     }
 
     /// On a leader, checks whether the region can hibernate and, if so, asks the followers along
@@ -139,12 +143,12 @@ impl Peer {
             self.hibernate_state = HibernateState::Awake;
             return;
         }
-        let idle_ticks = IDLE_TIMEOUTS * u64::from(ctx.options.election_ticks);
+        let idle_ticks = IDLE_ELECTION_TIMEOUTS * u64::from(ctx.options.election_ticks);
         if ctx.ticks.saturating_sub(self.idle.since) < idle_ticks {
             return;
         }
-        self.ask_followers(ctx);
-        if let HibernateState::Asking { agreed, .. } = &self.hibernate_state
+        self.request_hibernation(ctx);
+        if let HibernateState::Requesting { agreed, .. } = &self.hibernate_state
             && agreed.len() == self.raft.progress().len()
         {
             ctx.effects.push(Effect::MayHibernate);
@@ -155,27 +159,27 @@ impl Peer {
     fn end_hibernation(&mut self, ctx: &mut PeerContext<'_>) {
         let hibernating_peers: Vec<PeerId> = match &self.hibernate_state {
             HibernateState::Awake | HibernateState::Following(_) => return,
-            HibernateState::Asking { agreed, .. } => agreed.iter().copied().collect(),
+            HibernateState::Requesting { agreed, .. } => agreed.iter().copied().collect(),
             HibernateState::Leading => self.raft.progress().map(Progress::id).collect(),
         };
         self.wake(ctx.ticks);
         for to in hibernating_peers
             .into_iter()
-            .filter_map(|id| self.address(id))
+            .filter_map(|id| self.find_peer(id))
         {
             self.send_hibernate_message(to, HibernateMessage::WakeUp, ctx);
         }
     }
 
-    fn ask_followers(&mut self, ctx: &mut PeerContext<'_>) {
-        let (asked_at, agreed) = match &self.hibernate_state {
-            HibernateState::Asking { at, agreed } => (Some(*at), agreed.clone()),
+    fn request_hibernation(&mut self, ctx: &mut PeerContext<'_>) {
+        let (requested_at, agreed) = match &self.hibernate_state {
+            HibernateState::Requesting { at, agreed } => (Some(*at), agreed.clone()),
             HibernateState::Awake | HibernateState::Leading | HibernateState::Following(_) => {
                 (None, SortedSet::new())
             }
         };
         let sends_heartbeats = self.raft.timer().heartbeat_elapsed() == 0;
-        if !sends_heartbeats || asked_at == Some(ctx.ticks) {
+        if !sends_heartbeats || requested_at == Some(ctx.ticks) {
             return;
         }
         let message = HibernateMessage::Ask {
@@ -184,12 +188,12 @@ impl Peer {
         };
         let others: Vec<PeerId> = self.raft.progress().map(Progress::id).collect();
         for id in others.into_iter().filter(|id| !agreed.contains(id)) {
-            if let Some(to) = self.address(id) {
+            if let Some(to) = self.find_peer(id) {
                 self.send_hibernate_message(to, message.clone(), ctx);
             }
         }
         let at = ctx.ticks;
-        self.hibernate_state = HibernateState::Asking { at, agreed };
+        self.hibernate_state = HibernateState::Requesting { at, agreed };
     }
 
     pub(crate) fn handle_hibernate_message(
@@ -203,7 +207,7 @@ impl Peer {
                 self.hibernate_if_idle(from, term, last, ctx);
             }
             HibernateMessage::Agree { term, last } => {
-                if let HibernateState::Asking { agreed, .. } = &mut self.hibernate_state
+                if let HibernateState::Requesting { agreed, .. } = &mut self.hibernate_state
                     && (self.idle.term, self.idle.last) == (term, last)
                     && self.raft.progress().any(|peer| peer.id() == from.id)
                 {
@@ -240,7 +244,8 @@ impl Peer {
         let log = self.raft.log();
         let last = log.last_index();
         let is_done = self.raft.commit() == last && self.applied == last && log.persisted() == last;
-        let is_written = !self.is_blocked && self.in_flight.is_none() && !self.is_unwritten();
+        let is_written =
+            !self.is_blocked && self.in_flight.is_none() && !self.has_unwritten_changes();
         let has_no_requests = self.waiting.is_empty() && self.pending.is_empty();
         is_done
             && is_written

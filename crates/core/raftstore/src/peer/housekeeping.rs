@@ -14,101 +14,101 @@ use super::{Effect, Peer, PeerContext};
 
 /// In the MIT 6.824 dialect, the log may grow to this multiple of its size limit while a follower
 /// needs the entries after a snapshot.
-const LIMIT_FACTOR: u64 = 4;
+const LOG_LIMIT_FACTOR: u64 = 4;
 /// In the other dialects, the bytes of entries that compaction may retain for such a follower.
 pub(super) const RETAINED_LOG_BYTES: u64 = 64 << 10;
 /// The number of minimum election timeouts without a leader after which a peer checks whether it
 /// was removed. A peer still waiting for its first snapshot is destroyed instead. The heartbeat
 /// interval is shorter than one election timeout, so this tolerates a leader with the slowest
 /// clock.
-const STALE_PEER_TIMEOUT: u64 = ClockRate::DRIFT_MAX;
+const STALE_PEER_TIMEOUT: u64 = ClockRate::MAX_DRIFT;
 
 /// When each task is due next, in ticks of the store's clock.
 #[derive(Debug, Clone, Default, Serialize)]
-pub(crate) struct Duties {
-    compact: u64,
-    check_size: u64,
-    report: u64,
+pub(crate) struct TaskSchedule {
+    compact_at: u64,
+    split_check_at: u64,
+    heartbeat_at: u64,
     /// Whether the peer was leader at the last check.
-    led: bool,
+    was_leader: bool,
     /// The tick of the last message from the group or the last stale peer check; initially zero. A
     /// voter counts only messages from the leader, because removed peers can still campaign.
-    heard: u64,
+    last_contact: u64,
     /// Whether the peer asked the scheduler if it was removed, and has had no contact since.
-    asked: bool,
+    is_validating: bool,
 }
 
-impl Duties {
+impl TaskSchedule {
     /// Makes the next region heartbeat due immediately.
-    pub(super) const fn report_now(&mut self) {
-        self.report = 0;
+    pub(super) const fn schedule_heartbeat_now(&mut self) {
+        self.heartbeat_at = 0;
     }
 
     /// Resets the schedule when the peer wakes from hibernation.
     pub(super) const fn wake_up(&mut self, ticks: u64) {
-        self.report_now();
+        self.schedule_heartbeat_now();
         self.record_leader_contact(ticks);
     }
 
     const fn record_leader_contact(&mut self, ticks: u64) {
-        self.heard = ticks;
-        self.asked = false;
+        self.last_contact = ticks;
+        self.is_validating = false;
     }
 
     /// The tick of the next region heartbeat.
-    pub(super) const fn next_report(&self) -> u64 {
-        self.report
+    pub(super) const fn next_heartbeat(&self) -> u64 {
+        self.heartbeat_at
     }
 
     /// Sets the tick of the next region heartbeat.
-    pub(super) const fn report_at(&mut self, tick: u64) {
-        self.report = tick;
+    pub(super) const fn schedule_heartbeat(&mut self, tick: u64) {
+        self.heartbeat_at = tick;
     }
 }
 
 impl Peer {
     pub(super) fn run_periodic_tasks(&mut self, ctx: &mut PeerContext<'_>) {
-        self.watch_snapshots(ctx);
+        self.check_snapshot_transfers(ctx);
         self.compact_committed();
         self.compact_local(ctx);
-        let leads = self.raft.role() == Role::Leader;
-        if leads && !self.duties.led {
-            self.duties.report_now();
+        let is_leader = self.raft.role() == Role::Leader;
+        if is_leader && !self.tasks.was_leader {
+            self.tasks.schedule_heartbeat_now();
         }
-        self.duties.led = leads;
-        if !leads {
+        self.tasks.was_leader = is_leader;
+        if !is_leader {
             self.check_stale_peer(ctx);
             return;
         }
-        self.duties.record_leader_contact(ctx.ticks);
-        if ctx.ticks >= self.duties.compact {
-            self.duties.compact = ctx.ticks + 1;
+        self.tasks.record_leader_contact(ctx.ticks);
+        if ctx.ticks >= self.tasks.compact_at {
+            self.tasks.compact_at = ctx.ticks + 1;
             self.maybe_propose_compaction(ctx);
         }
-        if ctx.ticks >= self.duties.check_size {
-            self.duties.check_size = ctx.ticks + u64::from(ctx.options.split_check_ticks);
-            self.check_size(ctx);
+        if ctx.ticks >= self.tasks.split_check_at {
+            self.tasks.split_check_at = ctx.ticks + u64::from(ctx.options.split_check_ticks);
+            self.maybe_request_split(ctx);
         }
-        if ctx.ticks >= self.duties.report {
-            self.duties.report = ctx.ticks + u64::from(ctx.options.region_heartbeat_ticks);
-            self.report(ctx);
+        if ctx.ticks >= self.tasks.heartbeat_at {
+            self.tasks.heartbeat_at = ctx.ticks + u64::from(ctx.options.region_heartbeat_ticks);
+            self.send_region_heartbeat(ctx);
         }
     }
 
     /// Records that Raft accepted a message from `from`.
     pub(crate) fn record_contact(&mut self, from: PeerMeta, ctx: &PeerContext<'_>) {
         self.sending.record_contact(from.id, ctx.ticks);
-        self.heard_at.insert(from.id, ctx.ticks);
-        let is_voter = self.raft.conf_state().is_voter(self.name.id);
+        self.last_contact.insert(from.id, ctx.ticks);
+        let is_voter = self.raft.conf_state().is_voter(self.meta.id);
         if !is_voter || self.raft.leader() == Some(from.id) {
-            self.duties.record_leader_contact(ctx.ticks);
+            self.tasks.record_leader_contact(ctx.ticks);
         }
     }
 
     /// Whether this peer may have been removed without being notified. True for a leader, and for a
     /// peer that has had no contact with its group since it asked the scheduler about its removal.
     pub(crate) fn may_be_stale(&self) -> bool {
-        self.raft.role() == Role::Leader || self.duties.asked
+        self.raft.role() == Role::Leader || self.tasks.is_validating
     }
 
     /// Checks whether this peer was removed after a long period without a leader, like TiKV's stale
@@ -120,26 +120,26 @@ impl Peer {
     /// and vote, and the next message from its group recreates it.
     fn check_stale_peer(&mut self, ctx: &mut PeerContext<'_>) {
         let timeout = STALE_PEER_TIMEOUT * u64::from(ctx.options.election_ticks);
-        if self.duties.heard == 0 {
-            self.duties.record_leader_contact(ctx.ticks);
+        if self.tasks.last_contact == 0 {
+            self.tasks.record_leader_contact(ctx.ticks);
         }
-        if ctx.ticks.saturating_sub(self.duties.heard) < timeout {
+        if ctx.ticks.saturating_sub(self.tasks.last_contact) < timeout {
             return;
         }
-        self.duties.record_leader_contact(ctx.ticks);
+        self.tasks.record_leader_contact(ctx.ticks);
         if !self.is_initialized() {
             self.is_blocked = true;
             let region = self.region.clone();
             ctx.effects.push(Effect::Removed { region });
             return;
         }
-        self.duties.asked = true;
+        self.tasks.is_validating = true;
         ctx.output.to_scheduler.push(ToScheduler::ValidatePeer {
             region: self.region.id,
             epoch: self.region.epoch,
-            peer: self.name,
+            peer: self.meta,
         });
-        if !self.raft.conf_state().is_voter(self.name.id) {
+        if !self.raft.conf_state().is_voter(self.meta.id) {
             self.probe_membership(&self.region.peers, ctx);
         }
     }
@@ -147,9 +147,9 @@ impl Peer {
     /// Sends a PreVote to `members`. If a member knows a newer configuration without this peer, it
     /// replies with a tombstone message.
     pub(crate) fn probe_membership(&self, members: &[PeerMeta], ctx: &mut PeerContext<'_>) {
-        for to in members.iter().copied().filter(|to| to.id != self.name.id) {
+        for to in members.iter().copied().filter(|to| to.id != self.meta.id) {
             let message = Message {
-                from: self.name.id,
+                from: self.meta.id,
                 to: to.id,
                 term: self.raft.term().next(),
                 body: MessageBody::PreVote {
@@ -170,12 +170,12 @@ impl Peer {
     /// data.
     pub(super) fn max_compactable_index(&self, to: LogIndex, bytes: u64) -> LogIndex {
         let needed = self.log_needed_after().filter(|needed| *needed < to);
-        let is_short = |needed: &LogIndex| {
+        let is_worth_retaining = |needed: &LogIndex| {
             let entries = self.raft.log().entries(needed.next(), to);
-            let long: u64 = entries.map(|entry| entry.data.len() as u64).sum();
-            long <= bytes.max(self.data.bytes())
+            let total: u64 = entries.map(|entry| entry.data.len() as u64).sum();
+            total <= bytes.max(self.data.bytes())
         };
-        needed.filter(is_short).unwrap_or(to)
+        needed.filter(is_worth_retaining).unwrap_or(to)
     }
 
     /// MIT 6.824: each server compacts its own log at a size limit. The log may exceed the limit
@@ -196,7 +196,8 @@ impl Peer {
         if !(self.rules.is_too_long)(bytes, limit) {
             return;
         }
-        let index = self.max_compactable_index(self.applied, LIMIT_FACTOR.saturating_mul(limit));
+        let index =
+            self.max_compactable_index(self.applied, LOG_LIMIT_FACTOR.saturating_mul(limit));
         if index > log.truncated().index
             && let Some(term) = log.term(index)
         {
@@ -226,25 +227,25 @@ impl Peer {
         self.propose_internal(&Proposal::CompactLog { to })
     }
 
-    fn check_size(&self, ctx: &mut PeerContext<'_>) {
+    fn maybe_request_split(&self, ctx: &mut PeerContext<'_>) {
         let limit = ctx.options.region_max_bytes;
         if limit > 0
             && self.data.bytes() > limit
             && let Some(key) = self.data.find_split_key(ctx.options.region_split_bytes)
         {
             // A failed request is retried on the next check.
-            self.ask_split(key, ctx).ok();
+            self.request_split(key, ctx).ok();
         }
     }
 
-    pub(super) fn report(&self, ctx: &mut PeerContext<'_>) {
+    pub(super) fn send_region_heartbeat(&self, ctx: &mut PeerContext<'_>) {
         let truncated = self.raft.log().truncated().index;
         let is_pending = |follower: &&raft::progress::Progress| follower.matched() < truncated;
         let pending = self.raft.progress().filter(is_pending);
         let pending: Vec<PeerId> = pending.map(raft::progress::Progress::id).collect();
         let heartbeat = RegionHeartbeat {
             region: self.region.clone(),
-            leader: self.name,
+            leader: self.meta,
             term: self.raft.term(),
             pending,
             learners: self.raft.conf_state().learners.clone(),

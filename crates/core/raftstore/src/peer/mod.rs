@@ -50,11 +50,11 @@ use crate::{
 pub(crate) use self::hibernate::is_keepalive;
 use self::hibernate::{HibernateState, IdleSince};
 use self::{
-    housekeeping::Duties,
+    housekeeping::TaskSchedule,
     read::Reads,
     snapshot::{Installing, Receiving, Sending},
 };
-pub(crate) use self::{housekeeping::needs_lease, ready::can_create};
+pub(crate) use self::{housekeeping::needs_lease, ready::can_create_peer};
 
 /// The parts of the store that a peer uses while it handles an input.
 pub(crate) struct PeerContext<'a> {
@@ -76,7 +76,7 @@ pub(crate) struct PeerContext<'a> {
 }
 
 impl PeerContext<'_> {
-    pub(crate) fn fact(&mut self, region: RegionId, body: FactBody) {
+    pub(crate) fn push_fact(&mut self, region: RegionId, body: FactBody) {
         self.output.facts.push(Fact {
             cause: self.cause,
             waited_for: self.waited_for,
@@ -107,7 +107,7 @@ pub(crate) enum Effect {
     /// The peer was removed. `region` is the region after the removal.
     Removed { region: Region },
     /// The peer has received all chunks of a snapshot.
-    Arrived,
+    SnapshotReceived,
     /// The peer rejected a request from the scheduler or the user.
     Refused(Refused),
 }
@@ -133,7 +133,7 @@ type ReportedTimer = Option<(u64, u32)>;
 pub(crate) struct Peer {
     /// The region as of the applied index. Its peer list is empty while this peer is uninitialized.
     pub(crate) region: Region,
-    pub(crate) name: PeerMeta,
+    pub(crate) meta: PeerMeta,
     #[serde(skip)]
     pub(crate) rules: &'static Rules,
     pub(crate) raft: RawNode<Instrumented>,
@@ -151,9 +151,9 @@ pub(crate) struct Peer {
     /// leader may still commit them.
     pending: SortedMap<LogPosition, RequestId>,
     /// The sequence number and log position of each session's last large command.
-    long_commands: SortedMap<ClientId, (u64, LogPosition)>,
+    large_commands: SortedMap<ClientId, (u64, LogPosition)>,
     /// The term of the last applied entry. All requests from earlier terms have been answered.
-    answered_term: Term,
+    replied_term: Term,
     reads: Reads,
     in_flight: Option<InFlight>,
     /// Whether the peer is waiting for a barrier to become durable.
@@ -161,11 +161,11 @@ pub(crate) struct Peer {
     /// Peers that have sent messages but are not in the local view of the region's membership.
     other_peers: SortedMap<PeerId, PeerMeta>,
     /// The tick of each member's last message.
-    heard_at: SortedMap<PeerId, u64>,
+    last_contact: SortedMap<PeerId, u64>,
     sending: Sending,
     pub(crate) receiving: Option<Box<Receiving>>,
     installing: Option<Box<Installing>>,
-    duties: Duties,
+    tasks: TaskSchedule,
     hibernate_state: HibernateState,
     idle: IdleSince,
     timer: Option<ReportedTimer>,
@@ -173,7 +173,7 @@ pub(crate) struct Peer {
     pub(crate) ticked: u64,
     /// A drained Ready, kept to reuse its allocations.
     #[serde(skip)]
-    spare: Option<Box<Ready>>,
+    spare_ready: Option<Box<Ready>>,
 }
 
 /// The state with which a peer starts.
@@ -187,7 +187,7 @@ pub(crate) struct InitialState {
 impl Peer {
     /// Creates a peer that resumes applying entries after `applied`.
     pub(crate) fn new(
-        name: PeerMeta,
+        meta: PeerMeta,
         rules: &'static Rules,
         raft: RawNode<Instrumented>,
         state: InitialState,
@@ -197,7 +197,7 @@ impl Peer {
         storage.set_rules(rules);
         Self {
             region: state.region,
-            name,
+            meta,
             rules,
             raft,
             storage,
@@ -208,22 +208,22 @@ impl Peer {
             compact_index: LogIndex::ZERO,
             waiting: VecDeque::new(),
             pending: SortedMap::new(),
-            long_commands: SortedMap::new(),
-            answered_term: Term::ZERO,
+            large_commands: SortedMap::new(),
+            replied_term: Term::ZERO,
             reads: Reads::default(),
             in_flight: None,
             is_blocked: false,
             other_peers: SortedMap::new(),
-            heard_at: SortedMap::new(),
+            last_contact: SortedMap::new(),
             sending: Sending::default(),
             receiving: None,
             installing: None,
-            duties: Duties::default(),
+            tasks: TaskSchedule::default(),
             hibernate_state: HibernateState::default(),
             idle: IdleSince::default(),
             timer: None,
             ticked: ticks,
-            spare: None,
+            spare_ready: None,
         }
     }
 
@@ -253,10 +253,10 @@ impl Peer {
 
     /// The peer's snapshot status, for display in the UI.
     pub(crate) fn snapshot_state(&self) -> SnapshotState {
-        let installing = self.installing.as_ref().map(|own| own.state());
-        let receiving = || self.receiving.as_ref().map(|own| own.state());
-        let own = installing.or_else(receiving);
-        own.unwrap_or_else(|| self.sending.state())
+        let installing = self.installing.as_ref().map(|it| it.state());
+        let receiving = || self.receiving.as_ref().map(|it| it.state());
+        let incoming = installing.or_else(receiving);
+        incoming.unwrap_or_else(|| self.sending.state())
     }
 
     /// Whether the peer is waiting for a barrier. A blocked peer neither applies entries nor sends
@@ -278,14 +278,14 @@ impl Peer {
     }
 
     /// Caches the sender's store so that this peer can reply.
-    pub(crate) fn remember_peer(&mut self, peer: PeerMeta) {
+    pub(crate) fn cache_peer(&mut self, peer: PeerMeta) {
         if self.region.peer(peer.id).is_none() {
             self.other_peers.insert(peer.id, peer);
         }
     }
 
     /// Looks up the store of `peer` among the members and the cached senders.
-    fn address(&self, peer: PeerId) -> Option<PeerMeta> {
+    fn find_peer(&self, peer: PeerId) -> Option<PeerMeta> {
         let known = || self.other_peers.get(&peer).copied();
         self.region.peer(peer).or_else(known)
     }
@@ -295,7 +295,7 @@ impl Peer {
         StoreMessage {
             region: self.region.id,
             epoch: self.region.epoch,
-            from: self.name,
+            from: self.meta,
             to,
             range: None,
             body,
@@ -307,14 +307,14 @@ impl Peer {
         RegionState {
             state,
             region: self.region.clone(),
-            peer: self.name.id,
+            peer: self.meta.id,
             conf_state: self.raft.conf_state().clone(),
         }
     }
 
     /// Starts a barrier: the region continues only after these rows are durable.
-    pub(crate) fn stage(&mut self, ops: Vec<types::disk::RowOp>, ctx: &PeerContext<'_>) {
-        self.storage.stage(self.applied, ops, ctx.cause);
+    pub(crate) fn stage_barrier(&mut self, ops: Vec<types::disk::RowOp>, ctx: &PeerContext<'_>) {
+        self.storage.stage_barrier(self.applied, ops, ctx.cause);
         self.is_blocked = true;
     }
 
@@ -354,7 +354,7 @@ impl Peer {
 }
 
 /// Decodes the command in a normal entry. Returns `None` for other kinds or malformed data.
-pub(crate) fn read_proposal(entry: &Entry) -> Option<Proposal> {
+pub(crate) fn decode_proposal(entry: &Entry) -> Option<Proposal> {
     match entry.kind {
         EntryKind::Normal => codec::decode(&entry.data).ok(),
         EntryKind::NoOp | EntryKind::ConfChange => None,
@@ -362,8 +362,8 @@ pub(crate) fn read_proposal(entry: &Entry) -> Option<Proposal> {
 }
 
 /// The client's request in an entry, if there is one.
-pub(crate) fn read_request(entry: &Entry) -> Option<Request> {
-    match read_proposal(entry) {
+pub(crate) fn decode_request(entry: &Entry) -> Option<Request> {
+    match decode_proposal(entry) {
         Some(Proposal::Request(request)) => Some(request),
         _ => None,
     }

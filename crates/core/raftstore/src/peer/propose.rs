@@ -16,8 +16,8 @@ use types::{
 use super::{Effect, Peer, PeerContext};
 use crate::{apply, refused::Refused};
 
-/// Commands larger than this count as *long*: a retry within a session is not appended again.
-const LONG_BYTES: usize = 4 << 10;
+/// A command above this size, in bytes, is not appended again when its session retries it.
+const LARGE_COMMAND_BYTES: usize = 4 << 10;
 
 impl Peer {
     /// Proposes a request, or starts a read.
@@ -50,31 +50,31 @@ impl Peer {
         if !request.command.is_write() && bypasses_log {
             return self.read(request);
         }
-        if let Some(at) = self.find_long_command(request) {
+        if let Some(at) = self.find_large_command(request) {
             // Only the latest attempt gets a reply, which is all that the client needs.
             self.pending.insert(at, request.id);
             return Ok(());
         }
         let data: bytes::Bytes = codec::encode(&Proposal::Request(request.clone())).into();
-        let is_long = data.len() > LONG_BYTES;
+        let is_large = data.len() > LARGE_COMMAND_BYTES;
         let at = self
             .raft
             .propose(data)
             .map_err(|error| self.proposal_error(error))?;
         self.pending.insert(at, request.id);
-        if let Some(seq) = request.session.filter(|_| is_long) {
-            self.long_commands.insert(request.id.client, (seq, at));
+        if let Some(seq) = request.session.filter(|_| is_large) {
+            self.large_commands.insert(request.id.client, (seq, at));
         }
         let request = request.id;
-        ctx.fact(self.region.id, FactBody::Proposed { request, at });
+        ctx.push_fact(self.region.id, FactBody::Proposed { request, at });
         Ok(())
     }
 
-    /// Returns the log position of a long command that its client retried before it was applied. A
+    /// Returns the log position of a large command that was retried before it was applied. A
     /// duplicate would take as long to replicate as the original. For example, if replication takes
     /// 2 s and the client retries every second, duplicates would accumulate without bound.
-    fn find_long_command(&self, request: &Request) -> Option<LogPosition> {
-        let (seq, at) = *self.long_commands.get(&request.id.client)?;
+    fn find_large_command(&self, request: &Request) -> Option<LogPosition> {
+        let (seq, at) = *self.large_commands.get(&request.id.client)?;
         let is_same = request.session == Some(seq) && self.pending.contains_key(&at);
         let is_in_log = || self.raft.log().term(at.index) == Some(at.term);
         (is_same && is_in_log()).then_some(at)
@@ -134,7 +134,7 @@ impl Peer {
         if !(self.rules.needs_proposal)(is_in_effect) {
             return Err(AdminError::NoChange);
         }
-        let change = self.change_of(steps, jointly);
+        let change = self.build_conf_change(steps, jointly);
         let change = change.ok_or(AdminError::RegionChanged)?;
         if !self.keeps_quorum(&change, ctx) {
             ctx.effects.push(Effect::Refused(Refused::UnsafeChange));
@@ -144,7 +144,7 @@ impl Peer {
         // needs a vote from a removed peer. Transferring leadership first avoids this. It cannot
         // help a joint change, which may remove both peers; there, the tombstone passes the commit
         // index on.
-        if !jointly && let Some(other) = self.other_of_two(&change) {
+        if !jointly && let Some(other) = self.required_transferee(&change) {
             let transfer = self.raft.transfer_leader(other.id);
             transfer.map_err(|_| AdminError::NoSuccessor)?;
             return Err(AdminError::TransferredFirst(other.store));
@@ -179,9 +179,9 @@ impl Peer {
     /// from the log without a snapshot.
     fn is_healthy(&self, peer: PeerId, ctx: &PeerContext<'_>) -> bool {
         let mut followers = self.raft.progress();
-        let heard_at = self.heard_at.get(&peer).copied().unwrap_or_default();
-        peer == self.name.id
-            || ctx.ticks.saturating_sub(heard_at) <= u64::from(ctx.options.election_ticks)
+        let last_contact = self.last_contact.get(&peer).copied().unwrap_or_default();
+        peer == self.meta.id
+            || ctx.ticks.saturating_sub(last_contact) <= u64::from(ctx.options.election_ticks)
                 && followers.any(|follower| {
                     follower.id() == peer && follower.matched() >= self.raft.log().truncated().index
                 })
@@ -201,8 +201,8 @@ impl Peer {
     }
 
     /// The other peer, if the region has two peers and `change` removes this one.
-    fn other_of_two(&self, change: &ConfChange) -> Option<PeerMeta> {
-        let me = self.name.id;
+    fn required_transferee(&self, change: &ConfChange) -> Option<PeerMeta> {
+        let me = self.meta.id;
         let removes_me = change.changes.contains(&SingleChange::Remove(me));
         if !(self.rules.transfers_before_removal)(self.region.peers.len(), removes_me) {
             return None;
@@ -210,7 +210,7 @@ impl Peer {
         self.region.peers.iter().copied().find(|peer| peer.id != me)
     }
 
-    fn change_of(&self, steps: &[OperatorStep], jointly: bool) -> Option<ConfChange> {
+    fn build_conf_change(&self, steps: &[OperatorStep], jointly: bool) -> Option<ConfChange> {
         let mut change = ConfChange {
             transition: if jointly {
                 Transition::JointImplicit
@@ -246,9 +246,11 @@ impl Peer {
 
     /// Whether the peer is already a member, or its store has no other peer of the region.
     pub(super) fn can_add(&self, peer: PeerMeta) -> bool {
-        let there = self.region.peer_on(peer.store);
-        let is_named = peer.id != PeerId::ZERO && peer.store != types::id::StoreId::SCHEDULER;
+        let on_store = self.region.peer_on(peer.store);
+        let has_valid_ids = peer.id != PeerId::ZERO && peer.store != types::id::StoreId::SCHEDULER;
         let same = self.region.peer(peer.id);
-        is_named && there.is_none_or(|there| there == peer) && same.is_none_or(|same| same == peer)
+        has_valid_ids
+            && on_store.is_none_or(|on_store| on_store == peer)
+            && same.is_none_or(|same| same == peer)
     }
 }

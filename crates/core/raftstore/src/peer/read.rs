@@ -17,21 +17,24 @@ pub(crate) struct Reads {
     /// The most recently assigned read ID.
     last: u64,
     /// Reads that Raft has not confirmed yet.
-    asked: SortedMap<ReadId, Request>,
+    unconfirmed: SortedMap<ReadId, Request>,
     /// Confirmed reads waiting for their read index to be applied.
-    indexed: SortedMap<(LogIndex, ReadId), Request>,
+    confirmed: SortedMap<(LogIndex, ReadId), Request>,
 }
 
 impl Reads {
     pub(super) fn is_empty(&self) -> bool {
-        self.asked.is_empty() && self.indexed.is_empty()
+        self.unconfirmed.is_empty() && self.confirmed.is_empty()
     }
 
     /// Removes all reads and returns their request IDs.
     pub(super) fn take_all(&mut self) -> Vec<RequestId> {
-        let asked = std::mem::take(&mut self.asked).into_values();
-        let indexed = std::mem::take(&mut self.indexed).into_values();
-        asked.chain(indexed).map(|request| request.id).collect()
+        let unconfirmed = std::mem::take(&mut self.unconfirmed).into_values();
+        let confirmed = std::mem::take(&mut self.confirmed).into_values();
+        unconfirmed
+            .chain(confirmed)
+            .map(|request| request.id)
+            .collect()
     }
 }
 
@@ -46,15 +49,17 @@ impl Peer {
                 reason: BusyReason::Uncommitted,
             },
         })?;
-        self.reads.asked.insert(id, request.clone());
+        self.reads.unconfirmed.insert(id, request.clone());
         Ok(())
     }
 
     /// Moves the reads that Raft has confirmed to the queue ordered by read index.
-    pub(super) fn reads_confirmed(&mut self, states: impl Iterator<Item = ReadState>) {
+    pub(super) fn on_reads_confirmed(&mut self, states: impl Iterator<Item = ReadState>) {
         for state in states {
-            if let Some(request) = self.reads.asked.remove(&state.id) {
-                self.reads.indexed.insert((state.index, state.id), request);
+            if let Some(request) = self.reads.unconfirmed.remove(&state.id) {
+                self.reads
+                    .confirmed
+                    .insert((state.index, state.id), request);
             }
         }
     }
@@ -67,11 +72,11 @@ impl Peer {
         }
         let applied = self.applied;
         let is_due = |reads: &Reads| {
-            let first = reads.indexed.first_key_value();
+            let first = reads.confirmed.first_key_value();
             first.is_some_and(|((index, _), _)| *index <= applied)
         };
         while is_due(&self.reads)
-            && let Some((_, request)) = self.reads.indexed.pop_first()
+            && let Some((_, request)) = self.reads.confirmed.pop_first()
         {
             let result = apply::execute(self.rules, &self.region, &mut self.data, &request);
             let id = request.id;

@@ -17,11 +17,11 @@ impl Peer {
     /// Advances Raft's clock and ticks. A hibernating peer is not ticked.
     pub(crate) fn advance_clock(&mut self, ticks: u64, now_us: u64) {
         self.raft.set_clock(now_us);
-        let passed = ticks.saturating_sub(self.ticked);
+        let elapsed = ticks.saturating_sub(self.ticked);
         self.ticked = self.ticked.max(ticks);
-        if passed > 0 && !self.is_hibernating() {
+        if elapsed > 0 && !self.is_hibernating() {
             self.raft
-                .advance_ticks(u32::try_from(passed).unwrap_or(u32::MAX));
+                .advance_ticks(u32::try_from(elapsed).unwrap_or(u32::MAX));
         }
     }
 
@@ -31,22 +31,22 @@ impl Peer {
     ///
     /// Fails if a committed entry cannot be applied.
     pub(crate) fn drain(&mut self, ctx: &mut PeerContext<'_>) -> Result<(), Stop> {
-        let mut ready = self.spare.take().unwrap_or_default();
+        let mut ready = self.spare_ready.take().unwrap_or_default();
         while !self.is_blocked && self.raft.ready_into(&mut ready) {
-            self.take(&mut ready, ctx)?;
+            self.handle_ready(&mut ready, ctx)?;
         }
         if !self.is_blocked {
             self.serve_reads(ctx);
             self.run_periodic_tasks(ctx);
             self.provide_snapshots(ctx);
-            self.fetch(ctx);
+            self.fetch_next_chunk(ctx);
             self.check_hibernate(ctx);
         }
         // The work above can produce more Readys, for example by proposing a compaction.
         while !self.is_blocked && self.raft.ready_into(&mut ready) {
-            self.take(&mut ready, ctx)?;
+            self.handle_ready(&mut ready, ctx)?;
         }
-        self.spare = Some(ready);
+        self.spare_ready = Some(ready);
         if self.is_blocked {
             // Raft keeps running during a barrier, but its next Ready is deferred. Report its facts
             // now, before they become stale.
@@ -57,9 +57,9 @@ impl Peer {
     }
 
     /// Processes one Ready, leaving it empty so that its allocations can be reused.
-    fn take(&mut self, ready: &mut Ready, ctx: &mut PeerContext<'_>) -> Result<(), Stop> {
+    fn handle_ready(&mut self, ready: &mut Ready, ctx: &mut PeerContext<'_>) -> Result<(), Stop> {
         for fact in ready.facts.drain(..) {
-            ctx.fact(self.region.id, FactBody::Raft(fact));
+            ctx.push_fact(self.region.id, FactBody::Raft(fact));
         }
         match &mut self.in_flight {
             Some(in_flight) if in_flight.creates => {
@@ -73,7 +73,7 @@ impl Peer {
         let (number, must_persist) = (ready.number, ready.must_persist());
         let held = &mut ready.messages_after_persist;
         if must_persist {
-            self.storage.collect(
+            self.storage.add_ready(
                 number,
                 ready.hard_state,
                 std::mem::take(&mut ready.entries).to_vec(),
@@ -88,8 +88,8 @@ impl Peer {
                 self.send_after_in_flight_write(number, held, ctx);
             }
         }
-        self.reads_confirmed(ready.reads.drain(..));
-        self.want_snapshots(ready.snapshots_wanted.drain(..));
+        self.on_reads_confirmed(ready.reads.drain(..));
+        self.queue_snapshot_requests(ready.snapshots_wanted.drain(..));
         self.apply(&std::mem::take(&mut ready.committed), ctx)
     }
 
@@ -118,11 +118,11 @@ impl Peer {
             if !(self.rules.is_sent)(message.body.kind()) {
                 continue;
             }
-            let Some(to) = self.address(message.to) else {
+            let Some(to) = self.find_peer(message.to) else {
                 continue;
             };
             let creates = self.is_initialized()
-                && can_create(&message.body)
+                && can_create_peer(&message.body)
                 && !self.only_replicates(&message, ctx);
             let range = creates.then(|| (self.region.start.clone(), self.region.end.clone()));
             ctx.output.messages.push(StoreMessage {
@@ -148,31 +148,31 @@ impl Peer {
     fn report_timer(&mut self, ctx: &mut PeerContext<'_>) {
         let timer = self.raft.timer();
         let (elapsed, timeout) = (timer.elapsed(), timer.timeout());
-        let now = match self.raft.role() {
+        let current = match self.raft.role() {
             _ if self.is_hibernating() => None,
             Role::Leader => None,
             Role::Follower | Role::PreCandidate | Role::Candidate => {
                 Some((ctx.ticks.saturating_sub(u64::from(elapsed)), timeout))
             }
         };
-        if self.timer == Some(now) {
+        if self.timer == Some(current) {
             return;
         }
-        self.timer = Some(now);
+        self.timer = Some(current);
         let time = |tick: u64| ctx.clock.instant(tick);
-        let body = match now {
+        let body = match current {
             None => FactBody::TimerStopped,
             Some((started, timeout)) => FactBody::TimerReset {
                 started: time(started),
                 deadline: time(started + u64::from(timeout)),
             },
         };
-        ctx.fact(self.region.id, body);
+        ctx.push_fact(self.region.id, body);
     }
 
     /// Returns the peer's row operations for the next write. If `flush` is set, they include the
     /// applied data that is not yet on disk.
-    pub(crate) fn write(&mut self, flush: bool, event: EventId) -> Vec<RowOp> {
+    pub(crate) fn prepare_write(&mut self, flush: bool, event: EventId) -> Vec<RowOp> {
         let is_behind = self.applied > self.storage.apply_state().applied;
         let flush = flush && !self.is_blocked && (is_behind || self.storage.is_compacted());
         let flush = flush.then(|| (self.applied, self.changed_rows()));
@@ -181,7 +181,7 @@ impl Peer {
         };
         assert!(
             self.in_flight.is_none(),
-            "{}: a second write while one is open",
+            "{}: a write is already in flight",
             self.region.id
         );
         self.in_flight = Some(in_flight);
@@ -199,7 +199,7 @@ impl Peer {
     /// # Errors
     ///
     /// See [`Peer::drain`].
-    pub(crate) fn durable(&mut self, ctx: &mut PeerContext<'_>) -> Result<(), Stop> {
+    pub(crate) fn on_durable(&mut self, ctx: &mut PeerContext<'_>) -> Result<(), Stop> {
         let Some(mut in_flight) = self.in_flight.take() else {
             return Ok(());
         };
@@ -210,7 +210,7 @@ impl Peer {
         self.send(&mut in_flight.messages, ctx);
         if let Some(to) = in_flight.flushes.filter(|to| *to > self.flushed) {
             self.flushed = to;
-            ctx.fact(self.region.id, FactBody::Flushed { to });
+            ctx.push_fact(self.region.id, FactBody::Flushed { to });
         }
         if in_flight.is_barrier && !self.install_next_batch(ctx) {
             self.is_blocked = false;
@@ -221,7 +221,7 @@ impl Peer {
     }
 
     /// Whether the peer has unwritten changes.
-    pub(crate) fn is_unwritten(&self) -> bool {
+    pub(crate) fn has_unwritten_changes(&self) -> bool {
         let is_behind = self.applied > self.storage.apply_state().applied;
         let has_rows = self.storage.is_urgent() || self.storage.has_rows();
         has_rows || is_behind || self.storage.is_compacted()
@@ -251,7 +251,7 @@ impl Peer {
 /// Whether a message may create its target peer (TinyKV's `IsInitialMsg`): a vote request, or a
 /// heartbeat to a follower with no known match index. Only the sender knows whether an append
 /// serves as such a heartbeat, so it marks those appends by attaching the region's range.
-pub(crate) const fn can_create(body: &MessageBody) -> bool {
+pub(crate) const fn can_create_peer(body: &MessageBody) -> bool {
     match body {
         MessageBody::PreVote { .. }
         | MessageBody::RequestVote { .. }

@@ -11,7 +11,7 @@ use types::{
 use super::{Child, Effect, Peer, PeerContext};
 use crate::{
     rows::PeerState,
-    rules::{Carrier, SplitCheck},
+    rules::{CopyReason, SplitCheck},
     sessions::Sessions,
 };
 
@@ -24,7 +24,7 @@ impl Peer {
         let mut ids = split.new_peers.clone();
         sort::ascending(&mut ids);
         ids.dedup();
-        let are_proper = ids.len() == split.new_peers.len() && !ids.contains(&PeerId::ZERO);
+        let are_ids_valid = ids.len() == split.new_peers.len() && !ids.contains(&PeerId::ZERO);
         let is_inside = (self.rules.can_split_at)(&SplitCheck {
             start: &region.start,
             end: &region.end,
@@ -33,7 +33,7 @@ impl Peer {
         split.epoch == region.epoch
             && is_inside
             && has_ids
-            && are_proper
+            && are_ids_valid
             && split.new_region.get() != 0
             && split.new_region != region.id
             && !self.raft.conf_state().is_joint()
@@ -54,7 +54,7 @@ impl Peer {
         let conf_state = self.new_members(split);
         self.region.end = split.key.clone();
         self.region.epoch.version += 1;
-        let sessions = if (self.rules.carries_sessions)(Carrier::Split) {
+        let sessions = if (self.rules.copies_sessions)(CopyReason::Split) {
             self.sessions.clone()
         } else {
             Sessions::default()
@@ -68,10 +68,10 @@ impl Peer {
         };
         let state = self.region_state(PeerState::Normal);
         ops.push(self.storage.region_state_op(state));
-        self.stage(ops, ctx);
+        self.stage_barrier(ops, ctx);
         self.report_applied(ctx);
         self.report_region_change(RegionChange::Split, ctx);
-        self.duties.report_now();
+        self.tasks.schedule_heartbeat_now();
         let after = self.region.clone();
         ctx.effects.push(Effect::RegionUpdated { before, after });
         ctx.effects.push(Effect::Split(Box::new(child)));
@@ -86,7 +86,7 @@ impl Peer {
             end: self.region.end.clone(),
             epoch,
             peers: (self.rules.peers_of_new_region)(
-                self.name.store,
+                self.meta.store,
                 &self.region.peers,
                 &split.new_peers,
             ),
@@ -94,7 +94,7 @@ impl Peer {
     }
 
     fn new_members(&self, split: &Split) -> ConfState {
-        let own = self.raft.conf_state();
+        let parent = self.raft.conf_state();
         let new_id = |old: &PeerId| {
             let mut pairs = self.region.peers.iter().zip(&split.new_peers);
             pairs.find(|(peer, _)| peer.id == *old).map(|(_, id)| *id)
@@ -105,8 +105,8 @@ impl Peer {
             ids
         };
         ConfState {
-            learners: renamed(&own.learners),
-            ..ConfState::of_voters(renamed(&own.voters))
+            learners: renamed(&parent.learners),
+            ..ConfState::from_voters(renamed(&parent.voters))
         }
     }
 }

@@ -121,18 +121,18 @@ pub fn checksum(key: &RowKey, bytes: &[u8]) -> u32 {
 #[must_use]
 pub fn encode(key: RowKey, content: &Content) -> Row {
     assert!(
-        belongs(&key, content),
+        matches_key(&key, content),
         "{key:?} cannot hold a content of another kind: {content:?}"
     );
     let bytes = match content {
-        Content::StoreIdent(value) => short(value),
-        Content::LastCycle(value) => short(value),
+        Content::StoreIdent(value) => encode_small(value),
+        Content::LastCycle(value) => encode_small(value),
         Content::RaftLog(value) => codec::encode(value).into(),
-        Content::RaftState(value) => short(value),
-        Content::ApplyState(value) => short(value),
-        Content::RegionState(value) => short(value),
-        Content::Session(value) => short(value),
-        Content::SnapshotOrigin(value) => short(value),
+        Content::RaftState(value) => encode_small(value),
+        Content::ApplyState(value) => encode_small(value),
+        Content::RegionState(value) => encode_small(value),
+        Content::Session(value) => encode_small(value),
+        Content::SnapshotOrigin(value) => encode_small(value),
         Content::Data(value) | Content::Scheduler(value) | Content::SnapshotChunk(value) => {
             value.clone()
         }
@@ -145,11 +145,11 @@ pub fn encode(key: RowKey, content: &Content) -> Row {
 }
 
 /// Encodes a small value into an exactly sized allocation.
-fn short<T: Serialize>(value: &T) -> Bytes {
+fn encode_small<T: Serialize>(value: &T) -> Bytes {
     codec::with_bytes(value, Bytes::copy_from_slice)
 }
 
-fn belongs(key: &RowKey, content: &Content) -> bool {
+fn matches_key(key: &RowKey, content: &Content) -> bool {
     match (key, content) {
         (RowKey::StoreIdent, Content::StoreIdent(_))
         | (RowKey::LastCycle, Content::LastCycle(_))
@@ -184,7 +184,7 @@ pub fn decode(row: &Row) -> Result<Content, Stop> {
     let bytes = &row.value.bytes;
     let found = checksum(&row.key, bytes);
     if found != row.value.crc {
-        return Err(corrupt(
+        return Err(corrupt_row_error(
             row,
             &format!("checksum {found:08x}, stored {:08x}", row.value.crc),
         ));
@@ -209,12 +209,16 @@ pub fn decode(row: &Row) -> Result<Content, Stop> {
         }
         RowKey::Snapshot { .. } => Ok(Content::SnapshotChunk(bytes.clone())),
     }
-    .map_err(|error| corrupt(row, &error.to_string()))?;
+    .map_err(|error| corrupt_row_error(row, &error.to_string()))?;
     if let Content::RaftLog(run) = &content {
-        run.check().map_err(|reason| corrupt(row, &reason))?;
+        run.check()
+            .map_err(|reason| corrupt_row_error(row, &reason))?;
     }
-    if !belongs(&row.key, &content) {
-        return Err(corrupt(row, "it holds what belongs under another key"));
+    if !matches_key(&row.key, &content) {
+        return Err(corrupt_row_error(
+            row,
+            "it holds what belongs under another key",
+        ));
     }
     Ok(content)
 }
@@ -222,7 +226,7 @@ pub fn decode(row: &Row) -> Result<Content, Stop> {
 /// Checks the disk format version, which is the first field of the store identity in every version.
 fn check_version(row: &Row) -> Result<(), Stop> {
     let (found, _) = postcard::take_from_bytes::<u32>(&row.value.bytes)
-        .map_err(|error| corrupt(row, &format!("no version: {error}")))?;
+        .map_err(|error| corrupt_row_error(row, &format!("no version: {error}")))?;
     if found > DISK_VERSION {
         return Err(Stop::NewerDisk {
             found,
@@ -230,19 +234,19 @@ fn check_version(row: &Row) -> Result<(), Stop> {
         });
     }
     if found == 0 {
-        return Err(corrupt(row, "no disk has version 0"));
+        return Err(corrupt_row_error(row, "no disk has version 0"));
     }
     Ok(())
 }
 
-fn corrupt(row: &Row, reason: &str) -> Stop {
+fn corrupt_row_error(row: &Row, reason: &str) -> Stop {
     Stop::CorruptRow {
         table: row.key.table(),
-        reason: format!("{}: {reason}", text::key(&row.key)),
+        reason: format!("{}: {reason}", text::format_key(&row.key)),
     }
 }
 
-/// The cycle of the last write, or zero for an empty disk.
+/// The sequence number (cycle) of the last write, or zero for an empty disk.
 ///
 /// # Errors
 ///

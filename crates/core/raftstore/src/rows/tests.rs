@@ -54,14 +54,14 @@ fn region() -> Region {
 }
 
 fn origin() -> SnapshotOrigin {
-    let payload = crate::snapshot::Chunks::cut(&[7; 250], 100);
-    let head = crate::snapshot::Head::of(region(), &payload);
+    let payload = crate::snapshot::Chunks::from_bytes(&[7; 250], 100);
+    let header = crate::snapshot::Header::new(region(), &payload);
     let snapshot = Box::new(Snapshot {
         last: LogPosition {
             index: LogIndex::new(9),
             term: Term::new(6),
         },
-        data: head.encode(),
+        data: header.encode(),
         ..Snapshot::default()
     });
     let (from, to) = (region().peers[0], PeerId::new(2));
@@ -103,7 +103,7 @@ fn samples() -> Vec<(RowKey, Content)> {
         state: PeerState::Normal,
         region: region(),
         peer: PeerId::new(1),
-        conf_state: ConfState::of_voters(vec![PeerId::new(1)]),
+        conf_state: ConfState::from_voters(vec![PeerId::new(1)]),
     };
     let ident = StoreIdent {
         version: DISK_VERSION,
@@ -247,11 +247,11 @@ fn keys_match_tinykv_format() {
     assert_eq!(keys[3], "0102000000000000000102");
     assert_eq!(keys[4], "0102000000000000000103");
     assert_eq!(keys[5], "0103000000000000000101");
-    assert_eq!(keys[6], hex_of(b"default_k"));
+    assert_eq!(keys[6], to_hex(b"default_k"));
     assert_eq!(keys[8], "010300000000000000010300000001");
 }
 
-fn hex_of(bytes: &[u8]) -> String {
+fn to_hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
@@ -262,7 +262,7 @@ fn rows_have_readable_fields() {
         let row = encode(key, &content);
         let fields = fields(&row);
         let field = fields.iter().find(|field| field.name == name);
-        match &field.expect("the field is there").value {
+        match &field.expect("field should exist").value {
             FieldValue::Number(number) => number.to_string(),
             FieldValue::Text(text) => text.clone(),
         }
@@ -281,7 +281,7 @@ fn rows_have_readable_fields() {
 }
 
 #[test]
-fn lossless_escapes_unambiguously() {
+fn escape_bytes_is_unambiguous() {
     assert_eq!(escape_bytes("键 a".as_bytes()), "键 a");
     assert_eq!(escape_bytes(b"\\x00"), "\\\\x00");
     assert_eq!(escape_bytes(b"\0\n\xff"), "\\x00\\x0a\\xff");

@@ -10,14 +10,14 @@ use types::{
 };
 
 use super::{Content, LogRun, PeerState, SnapshotOrigin};
-use crate::snapshot::Head;
+use crate::snapshot::Header;
 
 /// The maximum number of commands shown per log row.
-const COMMANDS_SHOWN: usize = 16;
+const MAX_COMMANDS_SHOWN: usize = 16;
 /// The maximum number of changes shown per batch.
-const CHANGES_SHOWN: usize = 4;
+const MAX_CHANGES_SHOWN: usize = 4;
 /// The maximum number of characters shown for a key or value in a command.
-const TEXT_CHARS_MAX: usize = 24;
+const MAX_TEXT_CHARS: usize = 24;
 
 /// Escapes arbitrary bytes as a string, such that distinct inputs yield distinct outputs. Valid
 /// UTF-8 is preserved, except that a backslash becomes `\\`. Control characters and invalid UTF-8
@@ -44,23 +44,23 @@ fn push_escaped(out: &mut String, bytes: &[u8]) {
                 out.push_str("\\\\");
             } else if c.is_control() {
                 let mut utf8 = [0; 4];
-                hex(out, c.encode_utf8(&mut utf8).as_bytes());
+                push_hex(out, c.encode_utf8(&mut utf8).as_bytes());
             } else {
                 out.push(c);
             }
         }
-        hex(out, chunk.invalid());
+        push_hex(out, chunk.invalid());
     }
 }
 
-fn hex(out: &mut String, bytes: &[u8]) {
+fn push_hex(out: &mut String, bytes: &[u8]) {
     for byte in bytes {
-        write!(out, "\\x{byte:02x}").expect("a string takes any text");
+        write!(out, "\\x{byte:02x}").expect("String never fails");
     }
 }
 
 /// Formats a row key for display.
-pub(crate) fn key(key: &RowKey) -> String {
+pub(crate) fn format_key(key: &RowKey) -> String {
     match key {
         RowKey::StoreIdent => "store ident".to_owned(),
         RowKey::LastCycle => "last cycle".to_owned(),
@@ -109,7 +109,7 @@ pub(super) fn fields(key: &RowKey, content: &Content) -> Vec<Field> {
                 .collect();
             let name = match state.state {
                 PeerState::Normal => "Normal",
-                PeerState::Uninitialised => "Uninitialised",
+                PeerState::Uninitialized => "Uninitialised",
                 PeerState::Tombstone { .. } => "Tombstone",
                 PeerState::Applying => "Applying",
             };
@@ -127,7 +127,7 @@ pub(super) fn fields(key: &RowKey, content: &Content) -> Vec<Field> {
             let result = format!("{:?}", session.result);
             vec![
                 number("seq", session.seq),
-                text("result", result.chars().take(TEXT_CHARS_MAX).collect()),
+                text("result", result.chars().take(MAX_TEXT_CHARS).collect()),
             ]
         }
         Content::Scheduler(bytes) => vec![number("bytes", bytes.len() as u64)],
@@ -170,9 +170,9 @@ fn snapshot_fields(origin: &SnapshotOrigin) -> Vec<Field> {
         fields.push(number("metadata.index", snapshot.last.index.get()));
         fields.push(number("metadata.term", snapshot.last.term.get()));
     }
-    if let Some(head) = Head::of_message(message) {
-        fields.push(number("chunks", u64::from(head.chunks())));
-        fields.push(number("length", head.bytes()));
+    if let Some(header) = Header::from_message(message) {
+        fields.push(number("chunks", u64::from(header.chunks())));
+        fields.push(number("length", header.bytes()));
     }
     fields
 }
@@ -182,17 +182,17 @@ fn log_fields(run: &LogRun) -> Vec<Field> {
     let (mut terms, mut last) = (String::new(), None);
     for entry in &run.entries {
         if last.replace(entry.term) != Some(entry.term) {
-            separate(&mut terms, ", ");
+            push_separator(&mut terms, ", ");
             push(&mut terms, &entry.term.get());
         }
     }
     let mut commands = String::new();
-    for entry in run.entries.iter().take(COMMANDS_SHOWN) {
-        separate(&mut commands, "; ");
-        command(&mut commands, entry);
+    for entry in run.entries.iter().take(MAX_COMMANDS_SHOWN) {
+        push_separator(&mut commands, "; ");
+        push_entry(&mut commands, entry);
     }
-    if run.entries.len() > COMMANDS_SHOWN {
-        let more = run.entries.len() - COMMANDS_SHOWN;
+    if run.entries.len() > MAX_COMMANDS_SHOWN {
+        let more = run.entries.len() - MAX_COMMANDS_SHOWN;
         push(&mut commands, &format_args!("; and {more} more"));
     }
     vec![
@@ -203,85 +203,89 @@ fn log_fields(run: &LogRun) -> Vec<Field> {
     ]
 }
 
-fn push(out: &mut String, what: &dyn std::fmt::Display) {
-    write!(out, "{what}").expect("a string takes any text");
+fn push(out: &mut String, value: &dyn std::fmt::Display) {
+    write!(out, "{value}").expect("String never fails");
 }
 
 /// Appends `separator` unless `out` is empty.
-fn separate(out: &mut String, separator: &str) {
+fn push_separator(out: &mut String, separator: &str) {
     if !out.is_empty() {
         out.push_str(separator);
     }
 }
 
-fn command(out: &mut String, entry: &Entry) {
+fn push_entry(out: &mut String, entry: &Entry) {
     match entry.kind {
         EntryKind::NoOp => return out.push_str("no-op"),
         EntryKind::ConfChange => return out.push_str("membership change"),
         EntryKind::Normal => {}
     }
     match codec::decode::<Proposal>(&entry.data) {
-        Ok(Proposal::Request(request)) => client_command(out, &request.command),
+        Ok(Proposal::Request(request)) => push_command(out, &request.command),
         Ok(Proposal::CompactLog { to }) => push(out, &format_args!("compact up to {}", to.index)),
         Ok(Proposal::Split(split)) => {
             push(out, &format_args!("split {} at ", split.new_region));
-            short(out, &split.key);
+            push_truncated(out, &split.key);
         }
         Err(_) => push(out, &format_args!("{} unreadable bytes", entry.data.len())),
     }
 }
 
-fn client_command(out: &mut String, command: &Command) {
-    let mut say = |parts: [(&str, Option<&[u8]>); 3]| {
-        for (word, bytes) in parts {
-            out.push_str(word);
+fn push_command(out: &mut String, command: &Command) {
+    let mut emit = |parts: [(&str, Option<&[u8]>); 3]| {
+        for (prefix, bytes) in parts {
+            out.push_str(prefix);
             if let Some(bytes) = bytes {
-                short(out, bytes);
+                push_truncated(out, bytes);
             }
         }
     };
     let none = ("", None);
     match command {
         Command::Put { cf, key, value } => {
-            say([("put ", None), (family(*cf), Some(key)), ("=", Some(value))]);
+            emit([
+                ("put ", None),
+                (cf_prefix(*cf), Some(key)),
+                ("=", Some(value)),
+            ]);
         }
-        Command::Delete { cf, key } => say([("delete ", None), (family(*cf), Some(key)), none]),
-        Command::Get { cf, key } => say([("get ", None), (family(*cf), Some(key)), none]),
+        Command::Delete { cf, key } => emit([("delete ", None), (cf_prefix(*cf), Some(key)), none]),
+        Command::Get { cf, key } => emit([("get ", None), (cf_prefix(*cf), Some(key)), none]),
         Command::Scan {
             cf,
             start,
             end,
             limit,
         } => {
-            say([
+            emit([
                 ("scan ", None),
-                (family(*cf), Some(start)),
+                (cf_prefix(*cf), Some(start)),
                 ("..", Some(end)),
             ]);
             push(out, &format_args!(" limit {limit}"));
         }
-        Command::Append { key, value } => say([("append ", Some(key)), ("+=", Some(value)), none]),
+        Command::Append { key, value } => emit([("append ", Some(key)), ("+=", Some(value)), none]),
         Command::CompareAndSet { key, expected, new } => {
-            let (word, expected) = match expected {
+            let (prefix, expected) = match expected {
                 Some(expected) => (" if ", Some(&expected[..])),
                 None => (" if nothing", None),
             };
-            say([("set ", Some(key)), ("=", Some(new)), (word, expected)]);
+            emit([("set ", Some(key)), ("=", Some(new)), (prefix, expected)]);
         }
         Command::Batch { changes } => {
             let count = format!("batch of {}:", changes.len());
-            say([(&count, None), none, none]);
-            for Change { cf, key, value } in changes.iter().take(CHANGES_SHOWN) {
-                let word = if value.is_some() { " put " } else { " delete " };
+            emit([(&count, None), none, none]);
+            for Change { cf, key, value } in changes.iter().take(MAX_CHANGES_SHOWN) {
+                let prefix = if value.is_some() { " put " } else { " delete " };
                 let value = value.as_ref().map_or(none, |value| ("=", Some(&value[..])));
-                say([(word, None), (family(*cf), Some(key)), value]);
+                emit([(prefix, None), (cf_prefix(*cf), Some(key)), value]);
             }
         }
     }
 }
 
 /// The prefix of a key that is not in the default column family.
-const fn family(cf: ColumnFamily) -> &'static str {
+const fn cf_prefix(cf: ColumnFamily) -> &'static str {
     match cf {
         ColumnFamily::Default => "",
         ColumnFamily::Lock => "lock:",
@@ -289,13 +293,13 @@ const fn family(cf: ColumnFamily) -> &'static str {
     }
 }
 
-/// Appends up to [`TEXT_CHARS_MAX`] characters, truncating with an ellipsis.
-fn short(out: &mut String, bytes: &[u8]) {
+/// Appends up to [`MAX_TEXT_CHARS`] characters, truncating with an ellipsis.
+fn push_truncated(out: &mut String, bytes: &[u8]) {
     let from = out.len();
-    push_escaped(out, &bytes[..bytes.len().min(4 * TEXT_CHARS_MAX)]);
+    push_escaped(out, &bytes[..bytes.len().min(4 * MAX_TEXT_CHARS)]);
     let mut ends = out[from..].char_indices().map(|(at, _)| at);
-    let (cut, is_long) = (ends.nth(TEXT_CHARS_MAX - 1), ends.next().is_some());
-    if let Some(cut) = cut.filter(|_| is_long || bytes.len() > 4 * TEXT_CHARS_MAX) {
+    let (cut, is_long) = (ends.nth(MAX_TEXT_CHARS - 1), ends.next().is_some());
+    if let Some(cut) = cut.filter(|_| is_long || bytes.len() > 4 * MAX_TEXT_CHARS) {
         out.truncate(from + cut);
         out.push('…');
     }

@@ -15,18 +15,20 @@ use types::{
 pub struct StoreIdent {
     /// The format version of all rows on the disk.
     pub version: u32,
+    /// The store that owns the disk.
     pub store: StoreId,
 }
 
-/// TinyKV's `RaftLocalState`.
+/// A peer's persistent Raft state (TinyKV: `RaftLocalState`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RaftState {
+    /// The current term, vote and commit index (paper, figure 2).
     pub hard_state: HardState,
     /// The last log entry.
     pub last: LogPosition,
 }
 
-/// TinyKV's `RaftApplyState`.
+/// How far a peer has applied and compacted its log (TinyKV: `RaftApplyState`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ApplyState {
     /// The data rows contain the effects of all entries up to this index.
@@ -38,13 +40,14 @@ pub struct ApplyState {
     pub truncated_hash: u64,
 }
 
-/// TinyKV's `PeerState`.
+/// The stages of a peer's lifecycle (TinyKV: `PeerState`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum PeerState {
+    /// The peer has a key range and serves requests.
     Normal,
     /// The peer was created by a message and is waiting for its first snapshot. TinyKV does not
     /// persist such a peer, which could therefore vote twice in one term after a restart.
-    Uninitialised,
+    Uninitialized,
     /// The peer was removed. Only a message with a newer epoch can recreate a peer for this region.
     Tombstone {
         /// The peer's term and vote, so that a recreated peer with the same ID cannot vote twice in
@@ -59,9 +62,10 @@ pub enum PeerState {
     Applying,
 }
 
-/// TinyKV's `RegionLocalState`.
+/// A region's metadata as persisted on one store (TinyKV: `RegionLocalState`).
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RegionState {
+    /// The stage of the peer's lifecycle.
     pub state: PeerState,
     /// The region as of the applied index. For an uninitialized peer, only the ID is known.
     pub region: Region,
@@ -85,6 +89,7 @@ pub struct SnapshotOrigin {
 pub struct Session {
     /// The sequence number that the client assigned to the operation.
     pub seq: u64,
+    /// The cached result, returned again if the client retries the operation.
     pub result: CommandResult,
 }
 

@@ -12,12 +12,12 @@ use types::{
 ///
 /// # Errors
 ///
-/// Returns the error in `found` unchanged.
-pub fn recheck(found: Result<(), ReplyError>) -> Result<(), ReplyError> {
-    found
+/// Returns the error in `result` unchanged.
+pub fn recheck(result: Result<(), ReplyError>) -> Result<(), ReplyError> {
+    result
 }
 
-/// The input of [`judge_session`].
+/// The input of [`check_session`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SessionCheck {
     /// The sequence number of the client's last executed operation, if any.
@@ -26,7 +26,7 @@ pub struct SessionCheck {
     pub seq: u64,
 }
 
-/// The result of [`judge_session`].
+/// The result of [`check_session`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SessionVerdict {
     /// The operation has not been executed.
@@ -41,7 +41,7 @@ pub enum SessionVerdict {
 /// replica does this at apply time. Checking before the proposal is not enough, because another
 /// leader may have the same operation in its log (X24).
 #[must_use]
-pub fn judge_session(check: &SessionCheck) -> SessionVerdict {
+pub fn check_session(check: &SessionCheck) -> SessionVerdict {
     match check.last {
         Some(last) if last == check.seq => SessionVerdict::Repeated,
         Some(last) if last > check.seq => SessionVerdict::Older,
@@ -52,13 +52,13 @@ pub fn judge_session(check: &SessionCheck) -> SessionVerdict {
 /// Whether a session records an operation's result. Reads must be recorded too, or a retried
 /// operation would be executed again (S2-7).
 #[must_use]
-pub fn remembers_result(_is_write: bool) -> bool {
+pub fn records_result(_is_write: bool) -> bool {
     true
 }
 
 /// Why the state of a region is copied.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Carrier {
+pub enum CopyReason {
     /// A snapshot copies the state to another store.
     Snapshot,
     /// A split copies the state to another region.
@@ -68,7 +68,7 @@ pub enum Carrier {
 /// Whether sessions are copied along with the data. After a snapshot without sessions, a retried
 /// operation would be treated as new (S1-3).
 #[must_use]
-pub fn carries_sessions(_by: Carrier) -> bool {
+pub fn copies_sessions(_reason: CopyReason) -> bool {
     true
 }
 
@@ -79,26 +79,26 @@ pub fn next_to_apply(nth: usize, _count: usize) -> usize {
     nth
 }
 
-/// The input of [`decide_answer`].
+/// The input of [`decide_reply`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct AnswerCheck {
+pub struct ReplyCheck {
     /// The log position at which the request was proposed.
-    pub place: LogPosition,
+    pub proposed_at: LogPosition,
     /// The entry that was just applied.
     pub at: LogPosition,
 }
 
-/// The result of [`decide_answer`].
+/// The result of [`decide_reply`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum AnswerVerdict {
+pub enum ReplyVerdict {
     /// The applied entry is the request. The client gets its result.
     Result,
     /// The request can no longer be committed.
     Stale,
     /// The request may still be committed.
-    Waits,
+    Pending,
     /// The client never gets a reply. Only an injected bug returns this.
-    Forgotten,
+    NoReply,
 }
 
 /// Decides how to reply to a pending request when an entry is applied. For example, if the request
@@ -112,14 +112,14 @@ pub enum AnswerVerdict {
 ///
 /// Every request eventually gets exactly one reply (S2-1).
 #[must_use]
-pub fn decide_answer(check: &AnswerCheck) -> AnswerVerdict {
-    let AnswerCheck { place, at } = *check;
-    if place == at {
-        AnswerVerdict::Result
-    } else if place.index <= at.index || place.term < at.term {
-        AnswerVerdict::Stale
+pub fn decide_reply(check: &ReplyCheck) -> ReplyVerdict {
+    let ReplyCheck { proposed_at, at } = *check;
+    if proposed_at == at {
+        ReplyVerdict::Result
+    } else if proposed_at.index <= at.index || proposed_at.term < at.term {
+        ReplyVerdict::Stale
     } else {
-        AnswerVerdict::Waits
+        ReplyVerdict::Pending
     }
 }
 

@@ -4,10 +4,14 @@ use types::raft::{LogIndex, LogPosition, Term};
 
 /// The kinds of rows owned by a peer, excluding its key-value data.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum OwnRow {
+pub enum PeerRow {
+    /// The log entries.
     RaftLog,
+    /// The hard state and the last log position.
     RaftState,
+    /// The applied index and the last compacted entry.
     ApplyState,
+    /// The client sessions.
     Session,
     /// A snapshot that the peer was receiving.
     Snapshot,
@@ -16,7 +20,7 @@ pub enum OwnRow {
 /// Whether these rows are deleted along with their peer. If they were not, a later peer of the
 /// region would start with the stale applied index (S3-5).
 #[must_use]
-pub fn is_deleted_with_peer(_row: OwnRow) -> bool {
+pub fn is_deleted_with_peer(_row: PeerRow) -> bool {
     true
 }
 
@@ -34,6 +38,7 @@ pub struct CompactionCheck {
     pub to: LogPosition,
     /// The index of the last entry that is already compacted.
     pub truncated: LogIndex,
+    /// The index of the compaction command itself, which is being applied.
     pub applied: LogIndex,
     /// The term at `to.index` in the peer's own log, if it has this entry.
     pub own_term: Option<Term>,
@@ -47,8 +52,8 @@ pub fn may_compact(check: &CompactionCheck) -> bool {
     to.index > check.truncated && to.index < applied && check.own_term == Some(to.term)
 }
 
-/// Whether a log of size `bytes` must be compacted (MIT 6.824: `maxraftstate`). A limit of 0 means
-/// no limit. This is checked after all committed entries are applied (S1-5).
+/// Whether a log of `bytes` bytes must be compacted (MIT 6.824: `maxraftstate`). `limit` is also in
+/// bytes, and 0 means no limit. This is checked after all committed entries are applied (S1-5).
 #[must_use]
 pub fn is_too_long(bytes: u64, limit: u64) -> bool {
     limit > 0 && bytes >= limit
@@ -66,7 +71,7 @@ pub enum Flush {
 /// Whether the applied index is written atomically with the applied data. With two separate writes,
 /// a crash in between would skip entries or apply them twice (X10, S3-8).
 #[must_use]
-pub fn writes_applied_index(_by: Flush) -> bool {
+pub fn writes_applied_index(_reason: Flush) -> bool {
     true
 }
 

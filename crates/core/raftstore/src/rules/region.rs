@@ -10,8 +10,8 @@ use types::{
 /// check, a change that is proposed twice or reapplied after a crash would take effect twice (S3-8,
 /// S3-12).
 #[must_use]
-pub fn is_current(made_for: RegionEpoch, own: RegionEpoch) -> bool {
-    made_for.conf_ver == own.conf_ver
+pub fn is_current(proposed: RegionEpoch, current: RegionEpoch) -> bool {
+    proposed.conf_ver == current.conf_ver
 }
 
 /// Whether to propose a membership change, which is only needed if it is not yet in effect. The
@@ -32,7 +32,7 @@ pub fn raises_conf_ver(is_changed: bool) -> bool {
 /// Whether a peer applies a committed membership change. Every peer must: if only the leader did, a
 /// removed follower would never be destroyed (S3-3).
 #[must_use]
-pub fn takes_effect(_leads: bool) -> bool {
+pub fn takes_effect(_is_leader: bool) -> bool {
     true
 }
 
@@ -66,7 +66,11 @@ pub fn can_split_at(check: &SplitCheck<'_>) -> bool {
 /// Returns the peers of the region created by a split. IDs are assigned in the order of the parent
 /// region's peers, which, unlike hash map order, is the same on every store (X15).
 #[must_use]
-pub fn peers_of_new_region(_own: StoreId, peers: &[PeerMeta], ids: &[PeerId]) -> Vec<PeerMeta> {
+pub fn peers_of_new_region(
+    _local_store: StoreId,
+    peers: &[PeerMeta],
+    ids: &[PeerId],
+) -> Vec<PeerMeta> {
     let pairs = ids.iter().zip(peers);
     let peers = pairs.map(|(id, old)| PeerMeta {
         id: *id,
@@ -95,7 +99,8 @@ pub fn tombstone_commit(committed: LogPosition) -> Option<LogPosition> {
 
 /// Which data rows are deleted along with a peer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Cleared {
+pub enum ClearScope {
+    /// No rows.
     Nothing,
     /// The rows that the peer has written.
     OwnPairs,
@@ -107,10 +112,10 @@ pub enum Cleared {
 /// start and end keys look like the entire key space. Clearing that range would delete other
 /// regions' data (X14).
 #[must_use]
-pub fn data_to_clear(is_initialized: bool) -> Cleared {
+pub fn data_to_clear(is_initialized: bool) -> ClearScope {
     if is_initialized {
-        Cleared::OwnPairs
+        ClearScope::OwnPairs
     } else {
-        Cleared::Nothing
+        ClearScope::Nothing
     }
 }

@@ -15,39 +15,40 @@ const fn at(index: u64, term: u64) -> LogPosition {
 
 #[test]
 fn reply_requires_matching_index_and_term() {
-    let answer = |place| {
-        decide_answer(&AnswerCheck {
-            place,
+    let decide = |proposed_at| {
+        decide_reply(&ReplyCheck {
+            proposed_at,
             at: at(7, 3),
         })
     };
-    assert_eq!(answer(at(7, 3)), AnswerVerdict::Result);
-    assert_eq!(answer(at(7, 2)), AnswerVerdict::Stale);
-    assert_eq!(answer(at(6, 3)), AnswerVerdict::Stale);
-    assert_eq!(answer(at(8, 2)), AnswerVerdict::Stale);
-    assert_eq!(answer(at(8, 3)), AnswerVerdict::Waits);
+    assert_eq!(decide(at(7, 3)), ReplyVerdict::Result);
+    assert_eq!(decide(at(7, 2)), ReplyVerdict::Stale);
+    assert_eq!(decide(at(6, 3)), ReplyVerdict::Stale);
+    assert_eq!(decide(at(8, 2)), ReplyVerdict::Stale);
+    assert_eq!(decide(at(8, 3)), ReplyVerdict::Pending);
 }
 
 #[test]
 fn session_check_classifies_sequence_numbers() {
-    let judge = |last, seq| judge_session(&SessionCheck { last, seq });
-    assert_eq!(judge(None, 1), SessionVerdict::New);
-    assert_eq!(judge(Some(1), 2), SessionVerdict::New);
-    assert_eq!(judge(Some(2), 2), SessionVerdict::Repeated);
-    assert_eq!(judge(Some(3), 2), SessionVerdict::Older);
+    let classify = |last, seq| check_session(&SessionCheck { last, seq });
+    assert_eq!(classify(None, 1), SessionVerdict::New);
+    assert_eq!(classify(Some(1), 2), SessionVerdict::New);
+    assert_eq!(classify(Some(2), 2), SessionVerdict::Repeated);
+    assert_eq!(classify(Some(3), 2), SessionVerdict::Older);
 }
 
 #[test]
 fn split_key_must_be_inside_region() {
-    let can = |key: &[u8], end: &[u8]| {
+    let can_split = |key: &[u8], end: &[u8]| {
         can_split_at(&SplitCheck {
             start: b"c",
             end,
             key,
         })
     };
-    assert!(can(b"d", b"f") && can(b"z", b""));
-    assert!(!can(b"c", b"f") && !can(b"b", b"f") && !can(b"f", b"f") && !can(b"c", b""));
+    assert!(can_split(b"d", b"f") && can_split(b"z", b""));
+    assert!(!can_split(b"c", b"f") && !can_split(b"b", b"f"));
+    assert!(!can_split(b"f", b"f") && !can_split(b"c", b""));
 }
 
 #[test]
@@ -65,7 +66,7 @@ fn split_peers_are_same_on_every_store() {
 
 #[test]
 fn compaction_requires_applied_matching_entry() {
-    let may = |to: LogPosition, own_term| {
+    let can_compact = |to: LogPosition, own_term| {
         may_compact(&CompactionCheck {
             to,
             truncated: LogIndex::new(5),
@@ -73,9 +74,11 @@ fn compaction_requires_applied_matching_entry() {
             own_term,
         })
     };
-    assert!(may(at(8, 3), Some(Term::new(3))));
-    assert!(!may(at(5, 3), Some(Term::new(3))) && !may(at(9, 3), Some(Term::new(3))));
-    assert!(!may(at(8, 3), Some(Term::new(2))) && !may(at(8, 3), None));
+    assert!(can_compact(at(8, 3), Some(Term::new(3))));
+    assert!(
+        !can_compact(at(5, 3), Some(Term::new(3))) && !can_compact(at(9, 3), Some(Term::new(3)))
+    );
+    assert!(!can_compact(at(8, 3), Some(Term::new(2))) && !can_compact(at(8, 3), None));
 }
 
 #[test]

@@ -22,7 +22,7 @@ pub(crate) struct Chunks {
     chunk_bytes: u32,
     full: Vec<Chunk>,
     /// The chunk that is currently being filled.
-    open: Vec<u8>,
+    current: Vec<u8>,
     bytes: u64,
     /// The checksum over all full chunks.
     crc: crc32fast::Hasher,
@@ -33,7 +33,7 @@ impl Chunks {
         Self {
             chunk_bytes: chunk_bytes.max(1),
             full: Vec::new(),
-            open: Vec::new(),
+            current: Vec::new(),
             bytes: 0,
             crc: crc32fast::Hasher::new(),
         }
@@ -45,31 +45,31 @@ impl Chunks {
         self.bytes += bytes.len() as u64;
         let chunk_bytes = usize::try_from(self.chunk_bytes).unwrap_or(usize::MAX);
         while !bytes.is_empty() {
-            if self.open.is_empty() {
+            if self.current.is_empty() {
                 let more = usize::try_from(more).unwrap_or(usize::MAX);
                 let remaining = bytes.len().saturating_add(more);
-                self.open.reserve_exact(remaining.min(chunk_bytes));
+                self.current.reserve_exact(remaining.min(chunk_bytes));
             }
-            let room = chunk_bytes - self.open.len();
+            let room = chunk_bytes - self.current.len();
             let (fits, rest) = bytes.split_at(room.min(bytes.len()));
-            self.open.extend_from_slice(fits);
+            self.current.extend_from_slice(fits);
             bytes = rest;
-            if self.open.len() == chunk_bytes {
-                self.close();
+            if self.current.len() == chunk_bytes {
+                self.finish_chunk();
             }
         }
     }
 
-    fn close(&mut self) {
-        if self.open.is_empty() {
+    fn finish_chunk(&mut self) {
+        if self.current.is_empty() {
             return;
         }
-        let mut own = crc32fast::Hasher::new();
-        own.update(&self.open);
-        self.crc.combine(&own);
+        let mut hasher = crc32fast::Hasher::new();
+        hasher.update(&self.current);
+        self.crc.combine(&hasher);
         self.full.push(Chunk {
-            bytes: std::mem::take(&mut self.open).into(),
-            crc: own.finalize(),
+            bytes: std::mem::take(&mut self.current).into(),
+            crc: hasher.finalize(),
         });
     }
 
@@ -94,7 +94,7 @@ impl Chunks {
     }
 
     /// Returns the whole payload if it consists of a single chunk.
-    pub(crate) fn only(&self) -> Option<&Bytes> {
+    pub(crate) fn single_chunk(&self) -> Option<&Bytes> {
         match self.full.as_slice() {
             [only] => Some(&only.bytes),
             _ => None,
@@ -103,10 +103,10 @@ impl Chunks {
 
     /// Divides bytes into chunks.
     #[cfg(test)]
-    pub(crate) fn cut(bytes: &[u8], chunk_bytes: u32) -> Self {
+    pub(crate) fn from_bytes(bytes: &[u8], chunk_bytes: u32) -> Self {
         let mut chunks = Self::new(chunk_bytes);
         chunks.push(bytes, 0);
-        chunks.close();
+        chunks.finish_chunk();
         chunks
     }
 }
@@ -115,10 +115,10 @@ impl Chunks {
 /// list of pairs and its list of sessions.
 #[derive(Debug, Clone)]
 pub(crate) struct Packer {
-    made: Chunks,
+    chunks: Chunks,
     data: Data,
     /// The last encoded pair.
-    packed_to: Option<(ColumnFamily, Bytes)>,
+    last_packed: Option<(ColumnFamily, Bytes)>,
     /// The approximate number of bytes left to encode.
     left: u64,
     sessions: Vec<u8>,
@@ -126,16 +126,16 @@ pub(crate) struct Packer {
 
 impl Packer {
     /// Captures the region's current state. Later changes do not affect the payload.
-    pub(crate) fn of(region: &Region, data: &Data, sessions: &Sessions, chunk_bytes: u32) -> Self {
-        let sessions: Vec<(ClientId, &Session)> = sessions.all().collect();
+    pub(crate) fn new(region: &Region, data: &Data, sessions: &Sessions, chunk_bytes: u32) -> Self {
+        let sessions: Vec<(ClientId, &Session)> = sessions.iter().collect();
         let sessions = codec::encode(&sessions);
         let left = data.bytes() + sessions.len() as u64;
-        let mut made = Chunks::new(chunk_bytes);
-        made.push(&codec::encode(&(region, data.len())), left);
+        let mut chunks = Chunks::new(chunk_bytes);
+        chunks.push(&codec::encode(&(region, data.len())), left);
         Self {
-            made,
-            data: data.copy(),
-            packed_to: None,
+            chunks,
+            data: data.clean_copy(),
+            last_packed: None,
             left,
             sessions,
         }
@@ -144,25 +144,30 @@ impl Packer {
     /// Encodes about `bytes` more bytes, but at least one pair. Returns the payload when it is
     /// complete.
     pub(crate) fn step(&mut self, bytes: u64) -> Option<Chunks> {
-        let until = self.made.bytes + bytes;
+        let until = self.chunks.bytes + bytes;
         let mut last = None;
         let mut packed = Vec::new();
-        for (cf, key, value) in self.data.after(self.packed_to.as_ref()) {
+        for (cf, key, value) in self.data.iter_after(self.last_packed.as_ref()) {
             self.left = self.left.saturating_sub((key.len() + value.len()) as u64);
             codec::encode_to(&(cf, key, value), &mut packed);
-            self.made.push(&packed, self.left);
+            self.chunks.push(&packed, self.left);
             last = Some((cf, key));
-            if self.made.bytes >= until {
+            if self.chunks.bytes >= until {
                 break;
             }
         }
         let last = last.map(|(cf, key)| (cf, key.clone()));
-        self.packed_to = last.or(self.packed_to.take());
-        if self.data.after(self.packed_to.as_ref()).next().is_some() {
+        self.last_packed = last.or(self.last_packed.take());
+        if self
+            .data
+            .iter_after(self.last_packed.as_ref())
+            .next()
+            .is_some()
+        {
             return None;
         }
-        self.made.push(&self.sessions, 0);
-        self.made.close();
-        Some(std::mem::replace(&mut self.made, Chunks::new(1)))
+        self.chunks.push(&self.sessions, 0);
+        self.chunks.finish_chunk();
+        Some(std::mem::replace(&mut self.chunks, Chunks::new(1)))
     }
 }

@@ -7,7 +7,7 @@ use types::{
     store::{ColumnFamily, Region},
 };
 
-use super::Head;
+use super::Header;
 use crate::{data::Data, rows::Session, sessions::Sessions};
 
 /// The state of a region.
@@ -24,34 +24,34 @@ pub(crate) struct Unpacker {
     /// Received bytes that are not decoded yet.
     unread: Vec<u8>,
     /// The region and the number of pairs left to decode.
-    begin: Option<(Region, u64)>,
+    prefix: Option<(Region, u64)>,
     data: Data,
     /// Whether a pair is outside the region's range.
-    has_foreign: bool,
+    has_stray_key: bool,
 }
 
 impl Unpacker {
     /// Consumes the next bytes of the payload.
-    pub(crate) fn take(&mut self, bytes: &[u8]) {
+    pub(crate) fn feed(&mut self, bytes: &[u8]) {
         self.crc.update(bytes);
         self.unread.extend_from_slice(bytes);
         let unread = std::mem::take(&mut self.unread);
-        let read = unread.len() - self.read(&unread).len();
+        let read = unread.len() - self.decode_pairs(&unread).len();
         self.unread = unread;
         self.unread.drain(..read);
     }
 
     /// Decodes all complete pairs and returns the remaining bytes. Invalid bytes are never
     /// consumed, so a corrupt payload never completes.
-    fn read<'a>(&mut self, mut bytes: &'a [u8]) -> &'a [u8] {
-        if self.begin.is_none() {
-            let Ok((begin, rest)) = postcard::take_from_bytes(bytes) else {
+    fn decode_pairs<'a>(&mut self, mut bytes: &'a [u8]) -> &'a [u8] {
+        if self.prefix.is_none() {
+            let Ok((prefix, rest)) = postcard::take_from_bytes(bytes) else {
                 return bytes;
             };
-            self.begin = Some(begin);
+            self.prefix = Some(prefix);
             bytes = rest;
         }
-        let Some((region, left)) = &mut self.begin else {
+        let Some((region, left)) = &mut self.prefix else {
             return bytes;
         };
         while *left > 0 {
@@ -59,7 +59,7 @@ impl Unpacker {
                 return bytes;
             };
             let (cf, key, value) = pair;
-            self.has_foreign |= !region.contains(key);
+            self.has_stray_key |= !region.contains(key);
             let (key, value) = (Bytes::copy_from_slice(key), Bytes::copy_from_slice(value));
             self.data.load(cf, &key, value);
             *left -= 1;
@@ -69,23 +69,23 @@ impl Unpacker {
     }
 
     fn sessions(&self) -> Option<Vec<(ClientId, Session)>> {
-        let has_all_pairs = matches!(self.begin, Some((_, 0)));
+        let has_all_pairs = matches!(self.prefix, Some((_, 0)));
         let sessions = codec::decode(&self.unread).ok();
         sessions.filter(|_| has_all_pairs)
     }
 
-    /// Whether the received bytes are the complete payload that `head` describes, and all pairs are
-    /// in the region's range.
-    pub(crate) fn is_valid(&self, head: &Head) -> bool {
-        let is_sound = |region: &Region| {
-            let has_room = region.end.is_empty() || region.start < region.end;
-            *region == head.region && has_room && !self.has_foreign
+    /// Whether the received bytes are the complete payload that `header` describes, and all pairs
+    /// are in the region's range.
+    pub(crate) fn is_valid(&self, header: &Header) -> bool {
+        let is_valid_region = |region: &Region| {
+            let is_nonempty = region.end.is_empty() || region.start < region.end;
+            *region == header.region && is_nonempty && !self.has_stray_key
         };
-        self.crc.clone().finalize() == head.crc
+        self.crc.clone().finalize() == header.crc
             && self
-                .begin
+                .prefix
                 .as_ref()
-                .is_some_and(|(region, _)| is_sound(region))
+                .is_some_and(|(region, _)| is_valid_region(region))
             && self.sessions().is_some()
     }
 
@@ -95,7 +95,7 @@ impl Unpacker {
         for (client, session) in self.sessions()? {
             sessions.load(client, session);
         }
-        let (region, _) = self.begin?;
+        let (region, _) = self.prefix?;
         Some((region, self.data, sessions))
     }
 }
@@ -133,9 +133,9 @@ mod tests {
     }
 
     /// Encodes a region's payload and returns it with the number of steps taken.
-    fn packed(region: &Region, chunk_bytes: u32) -> (Chunks, u32) {
+    fn pack(region: &Region, chunk_bytes: u32) -> (Chunks, u32) {
         let (mut data, sessions) = state();
-        let mut packer = Packer::of(region, &data, &sessions, chunk_bytes);
+        let mut packer = Packer::new(region, &data, &sessions, chunk_bytes);
         // A later change is not part of the snapshot.
         data.delete(ColumnFamily::Default, &Bytes::from_static(b"299"));
         let mut steps = 1;
@@ -147,15 +147,15 @@ mod tests {
         }
     }
 
-    fn unpacked(head: &Head, payload: &Chunks) -> Unpacker {
+    fn unpack(header: &Header, payload: &Chunks) -> Unpacker {
         let mut unpacker = Unpacker::default();
-        for nth in 0..head.chunks() {
-            let chunk = payload.get(nth).expect("as many as the head says");
+        for nth in 0..header.chunks() {
+            let chunk = payload.get(nth).expect("chunk should exist");
             assert_eq!(chunk.crc, crc32fast::hash(&chunk.bytes));
             let chunk = &chunk.bytes;
-            assert!(head.is_chunk(nth, chunk));
-            assert!(!unpacker.is_valid(head), "before chunk {nth}");
-            unpacker.take(chunk);
+            assert!(header.is_valid_chunk(nth, chunk));
+            assert!(!unpacker.is_valid(header), "before chunk {nth}");
+            unpacker.feed(chunk);
         }
         unpacker
     }
@@ -164,53 +164,64 @@ mod tests {
     fn incrementally_encoded_payload_round_trips() {
         let (data, sessions) = state();
         for (chunk_bytes, steps) in [(1, 600), (100, 200), (4_096, 12), (1 << 20, 1)] {
-            let (payload, made_in) = packed(&region(""), chunk_bytes);
-            assert!(made_in >= steps, "{made_in} steps");
-            let head = Head::of(region(""), &payload);
-            let unpacker = unpacked(&head, &payload);
-            assert!(unpacker.is_valid(&head));
-            let (found, pairs, clients) = unpacker.finish().expect("it is whole");
+            let (payload, steps_taken) = pack(&region(""), chunk_bytes);
+            assert!(steps_taken >= steps, "{steps_taken} steps");
+            let header = Header::new(region(""), &payload);
+            let unpacker = unpack(&header, &payload);
+            assert!(unpacker.is_valid(&header));
+            let (found, pairs, clients) = unpacker.finish().expect("payload should be complete");
             assert_eq!((found, pairs.hash()), (region(""), data.hash()));
-            assert!(pairs.all().eq(data.all()));
-            assert!(clients.all().eq(sessions.all()));
+            assert!(pairs.iter().eq(data.iter()));
+            assert!(clients.iter().eq(sessions.iter()));
         }
     }
 
     #[test]
     fn payload_matches_postcard_encoding() {
         let (data, sessions) = state();
-        let pairs: Vec<_> = data.all().collect();
-        let sessions: Vec<_> = sessions.all().collect();
+        let pairs: Vec<_> = data.iter().collect();
+        let sessions: Vec<_> = sessions.iter().collect();
         let expected = codec::encode(&(region(""), pairs, sessions));
-        let (payload, _) = packed(&region(""), 1 << 20);
-        assert_eq!(payload.only().expect("one chunk"), &expected);
+        let (payload, _) = pack(&region(""), 1 << 20);
+        assert_eq!(
+            payload
+                .single_chunk()
+                .expect("payload should be a single chunk"),
+            &expected
+        );
         assert_eq!(payload.crc(), crc32fast::hash(&expected));
     }
 
     #[test]
     fn corrupt_or_out_of_range_payload_is_rejected() {
-        let (payload, _) = packed(&region(""), 1 << 20);
-        let head = Head::of(region(""), &payload);
-        let sound = payload.only().expect("one chunk").to_vec();
-        for at in (0..sound.len()).step_by(101) {
-            let mut damaged = sound.clone();
+        let (payload, _) = pack(&region(""), 1 << 20);
+        let header = Header::new(region(""), &payload);
+        let intact = payload
+            .single_chunk()
+            .expect("payload should be a single chunk")
+            .to_vec();
+        for at in (0..intact.len()).step_by(101) {
+            let mut damaged = intact.clone();
             damaged[at] ^= 1 << (at % 8);
             let mut unpacker = Unpacker::default();
-            unpacker.take(&damaged);
-            assert!(!unpacker.is_valid(&head), "byte {at}");
+            unpacker.feed(&damaged);
+            assert!(!unpacker.is_valid(&header), "byte {at}");
         }
-        let (payload, _) = packed(&region("1"), 1 << 20);
-        let head = Head::of(region("1"), &payload);
-        assert!(!unpacked(&head, &payload).is_valid(&head));
+        let (payload, _) = pack(&region("1"), 1 << 20);
+        let header = Header::new(region("1"), &payload);
+        assert!(!unpack(&header, &payload).is_valid(&header));
     }
 
     #[test]
     fn trailing_bytes_are_rejected() {
-        let (payload, _) = packed(&region(""), 1 << 20);
-        let mut longer = payload.only().expect("one chunk").to_vec();
+        let (payload, _) = pack(&region(""), 1 << 20);
+        let mut longer = payload
+            .single_chunk()
+            .expect("payload should be a single chunk")
+            .to_vec();
         longer.push(0);
-        let payload = Chunks::cut(&longer, 1 << 20);
-        let head = Head::of(region(""), &payload);
-        assert!(!unpacked(&head, &payload).is_valid(&head));
+        let payload = Chunks::from_bytes(&longer, 1 << 20);
+        let header = Header::new(region(""), &payload);
+        assert!(!unpack(&header, &payload).is_valid(&header));
     }
 }

@@ -38,7 +38,7 @@ fn region() -> types::store::Region {
 }
 
 /// A storage and its disk. `model` is the expected log, and `durable` the expected on-disk log.
-struct Bench {
+struct Fixture {
     storage: PeerStorage,
     disk: MemoryDisk,
     number: u64,
@@ -46,24 +46,24 @@ struct Bench {
     durable: Vec<Entry>,
 }
 
-impl Bench {
+impl Fixture {
     fn new() -> Self {
         let storage = PeerStorage::bootstrap(R1, &Preset::TinyKv.dialect());
-        let mut bench = Self {
+        let mut fixture = Self {
             disk: MemoryDisk::new(),
             number: 0,
             model: Vec::new(),
             durable: Vec::new(),
             storage,
         };
-        let ops = bench.storage.bootstrap_ops(RegionState {
+        let ops = fixture.storage.bootstrap_ops(RegionState {
             state: PeerState::Normal,
             region: region(),
             peer: PeerId::new(1),
-            conf_state: ConfState::of_voters(vec![PeerId::new(1)]),
+            conf_state: ConfState::from_voters(vec![PeerId::new(1)]),
         });
-        bench.commit(ops);
-        bench
+        fixture.commit(ops);
+        fixture
     }
 
     fn commit(&mut self, mut ops: Vec<RowOp>) {
@@ -85,7 +85,7 @@ impl Bench {
         let hard_state = Some(hard_state);
         let number = self.number;
         self.storage
-            .collect(number, hard_state, entries, &mut Vec::new(), EVENT);
+            .add_ready(number, hard_state, entries, &mut Vec::new(), EVENT);
     }
 
     fn write(&mut self) {
@@ -97,23 +97,23 @@ impl Bench {
 
     /// Reads the log back from disk, as a restart would.
     fn reload(&self) -> Vec<Entry> {
-        let contents = Contents::read(&self.disk.image()).expect("sound rows");
-        let (_, entries) = PeerStorage::load(R1, &contents.regions[&R1]).expect("a sound log");
+        let contents = Contents::read(&self.disk.image()).expect("invalid rows");
+        let (_, entries) = PeerStorage::load(R1, &contents.regions[&R1]).expect("invalid log");
         entries
     }
 }
 
 #[test]
 fn overwritten_entries_stay_gone_after_restart() {
-    let mut bench = Bench::new();
-    bench.append(6, 5, 6);
-    bench.write();
-    bench.append(8, 1, 7);
-    bench.write();
+    let mut fixture = Fixture::new();
+    fixture.append(6, 5, 6);
+    fixture.write();
+    fixture.append(8, 1, 7);
+    fixture.write();
     let log = [entry(6, 6), entry(7, 6), entry(8, 7)];
-    assert_eq!(bench.reload(), log);
-    let runs = |bench: &Bench| {
-        bench
+    assert_eq!(fixture.reload(), log);
+    let runs = |fixture: &Fixture| {
+        fixture
             .storage
             .runs
             .iter()
@@ -121,32 +121,32 @@ fn overwritten_entries_stay_gone_after_restart() {
             .collect::<Vec<_>>()
     };
     assert_eq!(
-        runs(&bench),
+        runs(&fixture),
         [6, 8],
-        "the first row has not changed, but its end is overwritten"
+        "a partially overwritten row should be kept"
     );
-    bench.append(9, 1, 7);
-    bench.write();
-    bench.append(7, 1, 8);
-    bench.write();
+    fixture.append(9, 1, 7);
+    fixture.write();
+    fixture.append(7, 1, 8);
+    fixture.write();
     assert_eq!(
-        runs(&bench),
+        runs(&fixture),
         [6, 7],
-        "a run deletes all rows from its start on"
+        "a new run should delete all later rows"
     );
-    assert_eq!(bench.reload(), [entry(6, 6), entry(7, 8)]);
+    assert_eq!(fixture.reload(), [entry(6, 6), entry(7, 8)]);
 }
 
 #[test]
 fn batched_readys_become_one_run() {
-    let mut bench = Bench::new();
-    bench.append(6, 3, 6);
-    bench.append(7, 4, 7);
-    bench.append(9, 1, 8);
-    bench.write();
+    let mut fixture = Fixture::new();
+    fixture.append(6, 3, 6);
+    fixture.append(7, 4, 7);
+    fixture.append(9, 1, 8);
+    fixture.write();
     let log = [entry(6, 6), entry(7, 7), entry(8, 7), entry(9, 8)];
-    assert_eq!(bench.reload(), log);
-    assert_eq!(bench.storage.runs.len(), 1);
+    assert_eq!(fixture.reload(), log);
+    assert_eq!(fixture.storage.runs.len(), 1);
 }
 
 #[derive(Debug, Clone)]
@@ -178,28 +178,28 @@ proptest! {
 
     #[test]
     fn log_rows_match_vec_model(steps in steps()) {
-        let mut bench = Bench::new();
+        let mut fixture = Fixture::new();
         let mut term = 6;
         for step in steps {
             match step {
                 Step::Append { back, count, bump } => {
-                    let last = 5 + bench.model.len() as u64;
+                    let last = 5 + fixture.model.len() as u64;
                     let first = (last + 1).saturating_sub(back).max(6);
                     // Only a later term can overwrite entries.
                     term += bump.max(u64::from(first <= last));
-                    bench.append(first, count, term);
+                    fixture.append(first, count, term);
                 }
-                Step::Write => bench.write(),
+                Step::Write => fixture.write(),
                 Step::Restart => {
-                    let contents = Contents::read(&bench.disk.image()).expect("sound rows");
+                    let contents = Contents::read(&fixture.disk.image()).expect("invalid rows");
                     let rows = &contents.regions[&R1];
-                    let (storage, entries) = PeerStorage::load(R1, rows).expect("a sound log");
-                    prop_assert_eq!(&entries, &bench.durable);
-                    bench.storage = storage;
-                    bench.model = entries;
+                    let (storage, entries) = PeerStorage::load(R1, rows).expect("invalid log");
+                    prop_assert_eq!(&entries, &fixture.durable);
+                    fixture.storage = storage;
+                    fixture.model = entries;
                 }
             }
-            prop_assert_eq!(&bench.reload(), &bench.durable);
+            prop_assert_eq!(&fixture.reload(), &fixture.durable);
         }
     }
 }

@@ -30,7 +30,7 @@ impl Store {
             result = Err(AdminError::Unsupported);
         } else if self.peers.contains_key(region) {
             self.with_peer(*region, output, |peer, ctx| {
-                result = peer.administer(command, ctx);
+                result = peer.handle_admin_command(command, ctx);
                 peer.drain(ctx)
             })?;
         } else {
@@ -59,7 +59,7 @@ impl Store {
                 region,
                 epoch,
                 step,
-            } => self.if_current(*region, *epoch, output, |peer, ctx| {
+            } => self.with_current_leader(*region, *epoch, output, |peer, ctx| {
                 peer.run_step(step, ctx)
             }),
             FromScheduler::SplitIds {
@@ -68,7 +68,7 @@ impl Store {
                 key,
                 new_region,
                 new_peers,
-            } => self.if_current(*region, *epoch, output, |peer, _| {
+            } => self.with_current_leader(*region, *epoch, output, |peer, _| {
                 peer.propose_split(Split {
                     epoch: *epoch,
                     key: key.clone(),
@@ -82,7 +82,7 @@ impl Store {
     }
 
     /// Runs `step` if the region's leader is on this store and still has this epoch.
-    fn if_current(
+    fn with_current_leader(
         &mut self,
         region: RegionId,
         epoch: RegionEpoch,
@@ -93,7 +93,7 @@ impl Store {
             peer.raft.role() == Role::Leader && peer.region.epoch == epoch && !peer.is_blocked()
         };
         if !self.peers.get(&region).is_some_and(is_current) {
-            self.reject(Refused::StaleOrder);
+            self.reject(Refused::StaleSchedulerMessage);
             return Ok(());
         }
         self.with_peer(region, output, |peer, ctx| {
@@ -137,23 +137,23 @@ impl Store {
     /// membership that the scheduler reported.
     fn confirm_removal(
         &mut self,
-        without: &Region,
-        gone: PeerId,
+        latest: &Region,
+        peer_id: PeerId,
         output: &mut Output,
     ) -> Result<(), Stop> {
         let is_removed = |peer: &&Peer| {
-            peer.name.id == gone
+            peer.meta.id == peer_id
                 && peer.may_be_stale()
                 && !peer.is_blocked()
-                && peer.region.epoch.conf_ver < without.epoch.conf_ver
-                && without.peer(gone).is_none()
+                && peer.region.epoch.conf_ver < latest.epoch.conf_ver
+                && latest.peer(peer_id).is_none()
         };
-        if self.peers.get(&without.id).filter(is_removed).is_none() {
-            self.reject(Refused::StaleOrder);
+        if self.peers.get(&latest.id).filter(is_removed).is_none() {
+            self.reject(Refused::StaleSchedulerMessage);
             return Ok(());
         }
-        self.with_peer(without.id, output, |peer, ctx| {
-            peer.probe_membership(&without.peers, ctx);
+        self.with_peer(latest.id, output, |peer, ctx| {
+            peer.probe_membership(&latest.peers, ctx);
             Ok(())
         })
     }

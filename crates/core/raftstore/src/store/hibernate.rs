@@ -19,14 +19,14 @@ use crate::peer::Peer;
 /// The hibernating regions of a store, and those that still send heartbeats.
 #[derive(Debug, Clone, Default, Serialize)]
 pub(super) struct HibernatingRegions {
-    /// Hibernating followers grouped by their leader's store. `store_of` is the reverse index.
+    /// Hibernating followers grouped by their leader's store. `leader_store` is the reverse index.
     by_store: SortedMap<StoreId, SortedSet<RegionId>>,
-    store_of: SortedMap<RegionId, StoreId>,
+    leader_store: SortedMap<RegionId, StoreId>,
     /// The tick of the last message from each of these stores.
-    heard_at: SortedMap<StoreId, u64>,
+    last_contact: SortedMap<StoreId, u64>,
     /// Followers that woke because their leader's store was unresponsive, grouped by that store.
     /// Their `WakeUp` messages may have been lost, so they are resent on that store's next message.
-    silent: SortedMap<StoreId, Vec<RegionId>>,
+    unresponsive: SortedMap<StoreId, Vec<RegionId>>,
     /// Local leaders that are sending heartbeats. The epoch is used to detect membership changes.
     sending_heartbeats: SortedMap<RegionId, RegionEpoch>,
     /// The hibernating leaders.
@@ -40,16 +40,16 @@ impl HibernatingRegions {
     /// The earliest tick at which a leader's store will have sent nothing for `timeout` ticks.
     pub(super) fn liveness_deadline(&self, timeout: u64) -> Option<u64> {
         let stores = self.by_store.keys();
-        let heard = stores.map(|store| self.heard_at.get(store).copied().unwrap_or(0));
-        heard.min().map(|heard| heard + timeout)
+        let last_seen = stores.map(|store| self.last_contact.get(store).copied().unwrap_or(0));
+        last_seen.min().map(|last_seen| last_seen + timeout)
     }
 
-    fn set_follower(&mut self, region: RegionId, by: Option<StoreId>) {
-        let before = match by {
-            Some(store) => self.store_of.insert(region, store),
-            None => self.store_of.remove(&region),
+    fn set_follower(&mut self, region: RegionId, leader_store: Option<StoreId>) {
+        let before = match leader_store {
+            Some(store) => self.leader_store.insert(region, store),
+            None => self.leader_store.remove(&region),
         };
-        if before == by {
+        if before == leader_store {
             return;
         }
         if let Some(before) = before
@@ -60,18 +60,18 @@ impl HibernatingRegions {
                 self.by_store.remove(&before);
             }
         }
-        if let Some(store) = by {
+        if let Some(store) = leader_store {
             self.by_store.entry(store).or_default().insert(region);
         }
     }
 
     /// Records whether a peer is hibernating and whether it is sending heartbeats.
     pub(super) fn update(&mut self, region: RegionId, peer: &Peer, is_hibernation_enabled: bool) {
-        self.set_follower(region, peer.hibernates_with());
-        let leads = peer.raft.role() == Role::Leader;
-        let sends_heartbeats = leads && !peer.is_hibernating() && !peer.is_blocked();
+        self.set_follower(region, peer.hibernation_leader_store());
+        let is_leader = peer.raft.role() == Role::Leader;
+        let sends_heartbeats = is_leader && !peer.is_hibernating() && !peer.is_blocked();
         let epoch = (sends_heartbeats && is_hibernation_enabled).then_some(peer.region.epoch);
-        if leads && peer.is_hibernating() {
+        if is_leader && peer.is_hibernating() {
             self.leading.insert(region);
         } else {
             self.leading.remove(&region);
@@ -113,9 +113,9 @@ impl Store {
         output: &mut Output,
     ) -> Result<(), Stop> {
         if self.hibernating.by_store.contains_key(&store) {
-            self.hibernating.heard_at.insert(store, self.ticks());
+            self.hibernating.last_contact.insert(store, self.ticks());
         }
-        match self.hibernating.silent.remove(&store) {
+        match self.hibernating.unresponsive.remove(&store) {
             Some(regions) => self.wake_leaders(regions, output),
             None => Ok(()),
         }
@@ -123,7 +123,7 @@ impl Store {
 
     fn wake_leaders(&mut self, regions: Vec<RegionId>, output: &mut Output) -> Result<(), Stop> {
         for region in regions {
-            self.without_waking(region, output, |peer, ctx| {
+            self.with_peer_no_wake(region, output, |peer, ctx| {
                 peer.wake_leader(ctx);
                 peer.drain(ctx)
             })?;
@@ -139,9 +139,11 @@ impl Store {
         output: &mut Output,
     ) -> Result<(), Stop> {
         // If the follower hibernates now, the timeout for its leader's store starts here.
-        self.hibernating.heard_at.insert(from.store, self.ticks());
-        self.without_waking(region, output, |peer, ctx| {
-            peer.remember_peer(from);
+        self.hibernating
+            .last_contact
+            .insert(from.store, self.ticks());
+        self.with_peer_no_wake(region, output, |peer, ctx| {
+            peer.cache_peer(from);
             peer.record_contact(from, ctx);
             peer.handle_hibernate_message(from, message, ctx);
             peer.drain(ctx)
@@ -181,21 +183,21 @@ impl Store {
 
     /// Wakes followers whose leader's store is unresponsive, and leaders whose followers would
     /// otherwise receive no heartbeats from this store.
-    pub(super) fn wake_up(&mut self, output: &mut Output) -> Result<(), Stop> {
+    pub(super) fn wake_regions(&mut self, output: &mut Output) -> Result<(), Stop> {
         let (ticks, timeout) = (self.ticks(), u64::from(self.options.election_ticks));
         let liveness_deadline = self.hibernating.liveness_deadline(timeout);
         if liveness_deadline.is_some_and(|at| at <= ticks) {
-            let heard_at = &self.hibernating.heard_at;
-            let is_silent = |store: &StoreId| {
-                let heard = heard_at.get(store).copied().unwrap_or(0);
-                heard + timeout <= ticks
+            let last_contact = &self.hibernating.last_contact;
+            let is_unresponsive = |store: &StoreId| {
+                let last_seen = last_contact.get(store).copied().unwrap_or(0);
+                last_seen + timeout <= ticks
             };
             let stores = self.hibernating.by_store.keys().copied();
-            let silent: Vec<StoreId> = stores.filter(is_silent).collect();
-            for store in silent {
+            let unresponsive: Vec<StoreId> = stores.filter(is_unresponsive).collect();
+            for store in unresponsive {
                 let followers = self.hibernating.by_store.get(&store);
                 let regions: Vec<RegionId> = followers.into_iter().flatten().copied().collect();
-                self.hibernating.silent.insert(store, regions.clone());
+                self.hibernating.unresponsive.insert(store, regions.clone());
                 self.wake_leaders(regions, output)?;
             }
         }
@@ -204,7 +206,7 @@ impl Store {
         {
             for region in self.hibernating.leading.clone() {
                 if !self.is_hibernation_enabled() {
-                    self.without_waking(region, output, Peer::drain)?;
+                    self.with_peer_no_wake(region, output, Peer::drain)?;
                 } else if !self.is_covered_by_heartbeats(region) {
                     self.with_peer(region, output, Peer::drain)?;
                 }

@@ -23,21 +23,21 @@ impl Store {
     pub(super) fn create_uninitialized_peer(
         &mut self,
         region: RegionId,
-        name: PeerMeta,
+        meta: PeerMeta,
         output: &mut Output,
     ) {
         let storage = PeerStorage::uninitialized(region, self.vote_state(region));
         let state = InitialState {
-            region: unknown_region(region),
+            region: placeholder_region(region),
             storage,
             data: Data::default(),
             sessions: Sessions::default(),
         };
-        let made = boot::make_peer(self, name, state, Vec::new(), None);
-        let mut peer = made.expect("nothing contradicts a peer without a log");
-        let row = peer.region_state(PeerState::Uninitialised);
+        let result = boot::make_peer(self, meta, state, Vec::new(), None);
+        let mut peer = result.expect("an empty log is always consistent");
+        let row = peer.region_state(PeerState::Uninitialized);
         let ops = vec![peer.storage.region_state_op(row)];
-        peer.stage(ops, &self.ctx(output));
+        peer.stage_barrier(ops, &self.ctx(output));
         self.tombstones.remove(&region);
         // Candidates resend their vote requests, so the buffered one can be dropped.
         self.pending_votes.remove(&region);
@@ -67,21 +67,23 @@ impl Store {
         output: &mut Output,
     ) -> Result<(), Stop> {
         let id = child.region.id;
-        let name = child
+        let meta = child
             .region
             .peer_on(self.id)
             .ok_or_else(|| boot::missing_peer_error(id, self.id))?;
-        let Some(vote_state) = self.replace_early_peer(&child, name) else {
+        let Some(vote_state) = self.replace_early_peer(&child, meta) else {
             // The new region has already removed its peer on this store, so no local region owns
             // the data above the split key. Delete it after the rows that the split flushed.
-            let removal = child.data.removal(&child.region.start, &child.region.end);
+            let removal = child
+                .data
+                .delete_ops(&child.region.start, &child.region.end);
             if let Some(parent) = self.peers.get_mut(&parent) {
                 parent.storage.extend_barrier(removal);
             }
             return Ok(());
         };
         let campaigns = child.campaigns;
-        let mut peer = self.child_peer(child, name, vote_state)?;
+        let mut peer = self.make_child_peer(child, meta, vote_state)?;
         if campaigns {
             peer.raft.campaign();
         }
@@ -95,15 +97,15 @@ impl Store {
         }
         self.refresh_peer(id);
         match self.pending_votes.remove(&id) {
-            Some(vote) => self.message(&vote, output),
+            Some(vote) => self.handle_message(&vote, output),
             None => Ok(()),
         }
     }
 
-    fn child_peer(
+    fn make_child_peer(
         &self,
         child: Child,
-        name: PeerMeta,
+        meta: PeerMeta,
         vote_state: HardState,
     ) -> Result<Peer, Stop> {
         let id = child.region.id;
@@ -113,53 +115,53 @@ impl Store {
             data: child.data,
             sessions: child.sessions,
         };
-        let mut peer = boot::make_peer(self, name, state, Vec::new(), Some(child.conf_state))?;
+        let mut peer = boot::make_peer(self, meta, state, Vec::new(), Some(child.conf_state))?;
         let row = peer.region_state(PeerState::Normal);
         let mut ops = peer.storage.bootstrap_ops(row);
         ops.extend(peer.sessions.rows(id));
         let mut output = Output::default();
-        peer.stage(ops, &self.ctx(&mut output));
+        peer.stage_barrier(ops, &self.ctx(&mut output));
         Ok(peer)
     }
 
     /// Removes any peer of the new region that a message created before this store applied the
     /// split. Returns the term and vote that the new peer must inherit, or `None` if the peer
     /// specified by the split is stale.
-    fn replace_early_peer(&mut self, child: &Child, name: PeerMeta) -> Option<HardState> {
+    fn replace_early_peer(&mut self, child: &Child, meta: PeerMeta) -> Option<HardState> {
         let id = child.region.id;
         if let Some(tombstone) = self.tombstones.get(&id)
             && (tombstone.region.epoch.conf_ver > child.region.epoch.conf_ver
-                || tombstone.peer > name.id)
+                || tombstone.peer > meta.id)
         {
             return None;
         }
-        let Some(there) = self.peers.get(&id) else {
+        let Some(existing) = self.peers.get(&id) else {
             return Some(self.vote_state(id));
         };
         assert!(
-            !there.is_initialized(),
-            "{id} has a range on {} before the split that makes it",
+            !existing.is_initialized(),
+            "{id} is initialized on {} before its split",
             self.id
         );
-        if there.name.id > name.id {
+        if existing.meta.id > meta.id {
             return None;
         }
-        let vote_state = there.vote_state();
-        if there.receiving.is_some() {
-            self.orphan_ops.push(snapshot::removal(id));
+        let vote_state = existing.vote_state();
+        if existing.receiving.is_some() {
+            self.orphan_ops.push(snapshot::delete_op(id));
         }
         self.peers.remove(&id);
         self.refresh_peer(id);
         Some(vote_state)
     }
 
-    /// Destroys a removed peer and leaves its tombstone. `without` is the region after the removal;
-    /// it has no peers if the members are unknown. `reported` is the committed position from
-    /// another peer's tombstone message, and can be later than this peer's own.
+    /// Destroys a removed peer and leaves its tombstone. `final_region` is the region after the
+    /// removal; it has no peers if the members are unknown. `reported` is the committed position
+    /// from another peer's tombstone message, and can be later than this peer's own.
     pub(crate) fn destroy_peer(
         &mut self,
         id: RegionId,
-        without: Region,
+        final_region: Region,
         reported: LogPosition,
         output: &mut Output,
     ) {
@@ -175,8 +177,8 @@ impl Store {
                 vote_state: peer.vote_state(),
                 committed: peer.committed().max(reported),
             },
-            region: without,
-            peer: peer.name.id,
+            region: final_region,
+            peer: peer.meta.id,
             conf_state: peer.raft.conf_state().clone(),
         };
         // A split may still be staged. Keep its rows, because the new region depends on them too.
@@ -184,15 +186,15 @@ impl Store {
         if let Some(region) = peer.owned_region() {
             self.ranges.remove(region);
         }
-        ops.extend(peer.removal());
-        ops.extend(peer.storage.removal(tombstone.clone()));
+        ops.extend(peer.delete_data_ops());
+        ops.extend(peer.storage.destroy_ops(tombstone.clone()));
         self.orphan_ops.extend(ops);
         self.tombstones.insert(id, tombstone);
         output.facts.push(Fact {
             cause: self.last_event,
             waited_for: None,
             region: id,
-            body: FactBody::PeerRemoved { peer: peer.name.id },
+            body: FactBody::PeerRemoved { peer: peer.meta.id },
         });
     }
 
@@ -213,7 +215,7 @@ impl Store {
 }
 
 /// A placeholder region for an uninitialized peer. Only the ID is known.
-fn unknown_region(id: RegionId) -> Region {
+fn placeholder_region(id: RegionId) -> Region {
     Region {
         id,
         start: bytes::Bytes::new(),

@@ -69,10 +69,10 @@ pub struct Store {
     pub(crate) pending_votes: SortedMap<RegionId, StoreMessage>,
     /// Each peer's next deadline, ordered by tick and then by region.
     deadlines: BTreeSet<(u64, RegionId)>,
-    deadline_of: SortedMap<RegionId, u64>,
+    deadline_by_region: SortedMap<RegionId, u64>,
     /// The peers that are generating a snapshot. Their steps are scheduled independently of ticks.
     #[serde(skip)]
-    making_snapshots: SortedSet<RegionId>,
+    generating: SortedSet<RegionId>,
     /// The peers with unwritten changes.
     unwritten: SortedSet<RegionId>,
     /// The peers with rows in the in-flight write.
@@ -83,7 +83,7 @@ pub struct Store {
     flush_at: Option<StoreTime>,
     hibernating: HibernatingRegions,
     /// The tick of the next heartbeat to the scheduler.
-    reports_at: u64,
+    heartbeat_at: u64,
     /// The last write that was started.
     pub(crate) written: Cycle,
     /// The last durable write. Only one write is in flight at a time, so this is `written` or the
@@ -119,14 +119,14 @@ impl Store {
             tombstones: SortedMap::new(),
             pending_votes: SortedMap::new(),
             deadlines: BTreeSet::new(),
-            deadline_of: SortedMap::new(),
-            making_snapshots: SortedSet::new(),
+            deadline_by_region: SortedMap::new(),
+            generating: SortedSet::new(),
             unwritten: SortedSet::new(),
             writing: Vec::new(),
             orphan_ops: Vec::new(),
             flush_at: None,
             hibernating: HibernatingRegions::default(),
-            reports_at: 0,
+            heartbeat_at: 0,
             written: Cycle::ZERO,
             durable: Cycle::ZERO,
             last_event: event,
@@ -166,7 +166,7 @@ impl Store {
         }
     }
 
-    /// A hash of the store's whole state.
+    /// A hash of the store's whole state, for comparing replays.
     #[must_use]
     pub fn state_hash(&self) -> u64 {
         codec::hash_of(self)
@@ -190,11 +190,11 @@ impl Store {
     pub fn is_range_map_consistent(&self) -> bool {
         let claimed = self.peers.values().filter_map(|peer| peer.owned_region());
         let mut count = 0;
-        let are_known = claimed.inspect(|_| count += 1).all(|region| {
-            let mut held = self.ranges.overlapping(&region.start, &region.end);
-            held.next() == Some(region.id) && held.next().is_none()
+        let all_match = claimed.inspect(|_| count += 1).all(|region| {
+            let mut owners = self.ranges.overlapping(&region.start, &region.end);
+            owners.next() == Some(region.id) && owners.next().is_none()
         });
-        are_known && count == self.ranges.len()
+        all_match && count == self.ranges.len()
     }
 
     fn handle_inputs(&mut self, envelope: &Envelope, output: &mut Output) -> Result<(), Stop> {
@@ -217,8 +217,8 @@ impl Store {
             self.drain_all(&mut proposed, output)?;
             match &delivered.input {
                 Input::Wake | Input::Request(_) => {}
-                Input::Message(message) => self.message(message, output)?,
-                Input::Durable(cycle) => self.durable(*cycle, output)?,
+                Input::Message(message) => self.handle_message(message, output)?,
+                Input::Durable(cycle) => self.on_durable(*cycle, output)?,
                 Input::Admin(request) => self.handle_admin(request, output)?,
                 Input::FromScheduler(message) => self.handle_scheduler_message(message, output)?,
                 Input::Options(options) => self.set_options(options),
@@ -268,7 +268,7 @@ impl Store {
     }
 
     /// Switches to the named rules, or to the correct ones for `None`. An unknown name is rejected.
-    pub(crate) fn choose_rules(&mut self, name: Option<&str>) {
+    pub(crate) fn select_rules(&mut self, name: Option<&str>) {
         let find = |name| self.rule_registry.find(name);
         match name.map_or(Some(&CORRECT), find) {
             Some(rules) => {
@@ -281,7 +281,7 @@ impl Store {
 
     fn change_rules(&mut self, name: Option<&str>, output: &mut Output) {
         let before = self.rules_name.clone();
-        self.choose_rules(name);
+        self.select_rules(name);
         if self.rules_name != before {
             for peer in self.peers.values_mut() {
                 peer.set_rules(self.rules);
@@ -312,29 +312,30 @@ impl Store {
         let is_due = |(deadline, _): &&(u64, RegionId)| *deadline <= ticks;
         let due = self.deadlines.iter().take_while(is_due);
         let due = due.map(|(_, region)| *region);
-        let making = self.snapshots_due().filter(|(due, _)| *due <= self.now);
-        let due = due.chain(making.map(|(_, region)| region));
+        let generating = self.snapshots_due().filter(|(due, _)| *due <= self.now);
+        let due = due.chain(generating.map(|(_, region)| region));
         let mut due = due.map(|region| (region, event)).collect();
         self.drain_all(&mut due, output)?;
-        self.wake_up(output)?;
-        if self.reports_at().is_some_and(|at| at <= ticks) {
-            self.reports_at = ticks + u64::from(self.options.store_heartbeat_ticks);
-            self.report(output);
+        self.wake_regions(output)?;
+        if self.heartbeat_at().is_some_and(|at| at <= ticks) {
+            self.heartbeat_at = ticks + u64::from(self.options.store_heartbeat_ticks);
+            self.send_store_heartbeat(output);
         }
         Ok(())
     }
 
     /// The peers that are generating a snapshot, with the time of their next step.
     fn snapshots_due(&self) -> impl Iterator<Item = (StoreTime, RegionId)> {
-        let making = self.making_snapshots.iter();
-        making.filter_map(|region| Some((self.peers.get(region)?.next_generation_step()?, *region)))
+        let generating = self.generating.iter();
+        generating
+            .filter_map(|region| Some((self.peers.get(region)?.next_generation_step()?, *region)))
     }
 
-    fn report(&self, output: &mut Output) {
-        let leads = |peer: &&Peer| peer.raft.role() == Role::Leader;
+    fn send_store_heartbeat(&self, output: &mut Output) {
+        let is_leader = |peer: &&Peer| peer.raft.role() == Role::Leader;
         let heartbeat = StoreHeartbeat {
             regions: self.ranges.len() as u64,
-            leaders: self.peers.values().filter(leads).count() as u64,
+            leaders: self.peers.values().filter(is_leader).count() as u64,
             size: self.peers.values().map(|peer| peer.data.bytes()).sum(),
         };
         output.to_scheduler.push(ToScheduler::Store(heartbeat));
@@ -348,10 +349,10 @@ impl Store {
         output: &mut Output,
     ) -> Result<(), Stop> {
         while let Some((region, event)) = due.pop_first() {
-            self.without_waking(region, output, |peer, ctx| {
+            self.with_peer_no_wake(region, output, |peer, ctx| {
                 ctx.cause = event;
                 if peer.is_hibernating() {
-                    peer.report_hibernating(ctx);
+                    peer.send_hibernation_heartbeat(ctx);
                     return Ok(());
                 }
                 peer.drain(ctx)
@@ -367,7 +368,7 @@ impl Store {
         output: &mut Output,
         step: impl FnOnce(&mut Peer, &mut PeerContext<'_>) -> Result<(), Stop>,
     ) -> Result<(), Stop> {
-        self.without_waking(region, output, |peer, ctx| {
+        self.with_peer_no_wake(region, output, |peer, ctx| {
             peer.wake(ctx.ticks);
             step(peer, ctx)
         })
@@ -375,7 +376,7 @@ impl Store {
 
     /// Like [`Store::with_peer`], but wakes a hibernating peer only if its region is no longer idle
     /// after `step`.
-    fn without_waking(
+    fn with_peer_no_wake(
         &mut self,
         region: RegionId,
         output: &mut Output,
@@ -401,22 +402,22 @@ impl Store {
     pub(crate) fn refresh_peer(&mut self, region: RegionId) {
         let is_hibernation_enabled = self.is_hibernation_enabled();
         let Some(peer) = self.peers.get(&region) else {
-            self.making_snapshots.remove(&region);
+            self.generating.remove(&region);
             self.unwritten.remove(&region);
             self.hibernating.remove_peer(region);
             self.set_deadline(region, None);
             return;
         };
         if peer.next_generation_step().is_some() {
-            self.making_snapshots.insert(region);
+            self.generating.insert(region);
         } else {
-            self.making_snapshots.remove(&region);
+            self.generating.remove(&region);
         }
-        if peer.is_unwritten() {
+        if peer.has_unwritten_changes() {
             self.unwritten.insert(region);
         }
         let deadline = if peer.is_hibernating() {
-            peer.hibernates_until()
+            peer.hibernation_deadline()
         } else {
             let ticks = peer.ticks_to_deadline(self.options.election_ticks);
             Some(peer.ticked + ticks)
@@ -428,8 +429,8 @@ impl Store {
 
     fn set_deadline(&mut self, region: RegionId, deadline: Option<u64>) {
         let old = match deadline {
-            Some(deadline) => self.deadline_of.insert(region, deadline),
-            None => self.deadline_of.remove(&region),
+            Some(deadline) => self.deadline_by_region.insert(region, deadline),
+            None => self.deadline_by_region.remove(&region),
         };
         if old == deadline {
             return;
@@ -460,25 +461,25 @@ impl Store {
     }
 
     /// The tick of the next store heartbeat, or `None` if store heartbeats are disabled.
-    fn reports_at(&self) -> Option<u64> {
-        (self.options.store_heartbeat_ticks > 0).then_some(self.reports_at)
+    fn heartbeat_at(&self) -> Option<u64> {
+        (self.options.store_heartbeat_ticks > 0).then_some(self.heartbeat_at)
     }
 
     fn wake_at(&self) -> Option<StoreTime> {
         let peer = self.deadlines.first().map(|(deadline, _)| *deadline);
-        let silent = self
+        let liveness = self
             .hibernating
             .liveness_deadline(self.options.election_ticks.into());
-        let next = [peer, self.reports_at(), silent];
+        let next = [peer, self.heartbeat_at(), liveness];
         let next = next.into_iter().flatten().min();
         let next = next.map(|next| self.ticks.instant(next.max(self.ticks() + 1)));
-        let making = self.snapshots_due().map(|(due, _)| due).min();
-        let others = making.into_iter().chain(self.flushes_at());
+        let generating = self.snapshots_due().map(|(due, _)| due).min();
+        let others = generating.into_iter().chain(self.flush_deadline());
         next.into_iter().chain(others).min()
     }
 
     fn propose(&mut self, request: &Request, output: &mut Output) {
-        let is_busy = request.command.is_write() && self.is_full();
+        let is_busy = request.command.is_write() && self.exceeds_dirty_limit();
         let mut ctx = self.ctx(output);
         let (ticks, now) = (ctx.ticks, self.now.get());
         let result = match self.peers.get_mut(&request.region) {
@@ -501,8 +502,8 @@ impl Store {
     /// Answers a leader probe. Looks up the peer by key, because the client's cached region may be
     /// stale or missing.
     fn respond_to_probe(&self, request: &Request, output: &mut Output) {
-        let holder = self.ranges.find(request.command.key());
-        let peer = holder.and_then(|region| self.peers.get(&region));
+        let owner = self.ranges.find(request.command.key());
+        let peer = owner.and_then(|region| self.peers.get(&region));
         let region = request.region;
         let error = peer.map_or(ReplyError::RegionNotFound { region }, Peer::probe_response);
         let (id, result) = (request.id, Err(error));
@@ -515,9 +516,9 @@ impl Store {
         let ReplyError::EpochNotMatch { mut current } = error else {
             return error;
         };
-        let holder = self.ranges.find(request.command.key());
-        let holder = holder.filter(|id| current.iter().all(|region| region.id != *id));
-        if let Some(peer) = holder.and_then(|id| self.peers.get(&id)) {
+        let owner = self.ranges.find(request.command.key());
+        let owner = owner.filter(|id| current.iter().all(|region| region.id != *id));
+        if let Some(peer) = owner.and_then(|id| self.peers.get(&id)) {
             current.push(peer.region.clone());
         }
         ReplyError::EpochNotMatch { current }
@@ -537,10 +538,10 @@ impl Store {
             Effect::RegionUpdated { before, after } => self.update_range(&before, &after),
             Effect::MayHibernate => self.try_hibernate(region, output),
             Effect::Split(child) => self.create_split_peer(region, *child, output)?,
-            Effect::Removed { region: without } => {
-                self.destroy_peer(region, without, LogPosition::default(), output);
+            Effect::Removed { region: updated } => {
+                self.destroy_peer(region, updated, LogPosition::default(), output);
             }
-            Effect::Arrived => self.arrived(region, output)?,
+            Effect::SnapshotReceived => self.on_snapshot_received(region, output)?,
             Effect::Refused(refused) => self.reject(refused),
         }
         Ok(())

@@ -14,13 +14,13 @@ use types::{
 
 use super::Store;
 use crate::{
-    peer::{can_create, is_keepalive, read_proposal},
+    peer::{can_create_peer, decode_proposal, is_keepalive},
     refused::Refused,
     rows::{PeerState, RegionState},
 };
 
 /// The maximum number of vote requests buffered for peers that a split has yet to create.
-const PENDING_VOTES_MAX: usize = 1_024;
+const MAX_PENDING_VOTES: usize = 1_024;
 
 /// Whether `version` or `conf_ver` is lower in `epoch` than in `other` (TinyKV: `IsEpochStale`).
 pub(crate) const fn is_stale(epoch: RegionEpoch, other: RegionEpoch) -> bool {
@@ -28,7 +28,7 @@ pub(crate) const fn is_stale(epoch: RegionEpoch, other: RegionEpoch) -> bool {
 }
 
 impl Store {
-    pub(crate) fn message(
+    pub(crate) fn handle_message(
         &mut self,
         message: &StoreMessage,
         output: &mut Output,
@@ -75,9 +75,9 @@ impl Store {
         output: &mut Output,
     ) -> Result<bool, Refused> {
         let peer = &self.peers[&message.region];
-        let (own, epoch) = (peer.name, peer.region.epoch);
+        let (local, epoch) = (peer.meta, peer.region.epoch);
         if let PeerMessage::Tombstone { committed } = message.body {
-            if message.to == own && is_stale(epoch, message.epoch) {
+            if message.to == local && is_stale(epoch, message.epoch) {
                 let mut region = peer.region.clone();
                 region.epoch = message.epoch;
                 // The message does not list the new members.
@@ -86,10 +86,10 @@ impl Store {
             }
             return Ok(false);
         }
-        let is_outsider = peer.is_initialized()
+        let is_removed_sender = peer.is_initialized()
             && is_stale(message.epoch, epoch)
             && peer.region.peer_on(message.from.store).is_none();
-        if is_outsider {
+        if is_removed_sender {
             send_tombstone(message, epoch, peer.committed(), output);
             return Err(Refused::UnknownSender);
         }
@@ -97,10 +97,10 @@ impl Store {
         if known.is_some_and(|known| known != message.from) {
             return Err(Refused::UnknownSender);
         }
-        if message.to.id < own.id {
+        if message.to.id < local.id {
             return Err(Refused::WrongPeer);
         }
-        if message.to.id > own.id {
+        if message.to.id > local.id {
             // Peer IDs only increase, so the local peer was removed and replaced by a newer one on
             // this store.
             let mut region = peer.region.clone();
@@ -124,14 +124,14 @@ impl Store {
         if let Some(tombstone) = self.tombstones.get(&message.region)
             && let PeerState::Tombstone { committed, .. } = tombstone.state
         {
-            let (gone, members) = (tombstone.region.epoch, &tombstone.region);
-            if is_stale(message.epoch, gone) {
+            let (tombstone_epoch, members) = (tombstone.region.epoch, &tombstone.region);
+            if is_stale(message.epoch, tombstone_epoch) {
                 // Without the member list, there is no way to check whether the sender was removed.
                 let is_known = !members.peers.is_empty();
                 if is_known && members.peer_on(message.from.store).is_none() {
-                    send_tombstone(message, gone, committed, output);
+                    send_tombstone(message, tombstone_epoch, committed, output);
                 } else if let Some(commit) = (self.rules.tombstone_commit)(committed) {
-                    send_commit_to_candidate(message, gone, commit, output);
+                    send_commit_to_candidate(message, tombstone_epoch, commit, output);
                 }
                 return Err(Refused::Tombstone);
             }
@@ -140,16 +140,16 @@ impl Store {
             // A joint change can replace the removed peer with a new one on the same store.
             let is_newer_peer =
                 message.to.id > tombstone.peer && members.peer(message.to.id).is_some();
-            if is_older || message.epoch.conf_ver == gone.conf_ver && !is_newer_peer {
+            if is_older || message.epoch.conf_ver == tombstone_epoch.conf_ver && !is_newer_peer {
                 return Err(Refused::Tombstone);
             }
         }
-        if !can_create(&inner.body) {
+        if !can_create_peer(&inner.body) {
             return Err(Refused::UnknownRegion);
         }
         let (start, end) = message.range.as_ref().ok_or(Refused::UnknownRegion)?;
         if self.ranges.overlapping(start, end).next().is_some() {
-            self.keep_pending_vote(message, inner);
+            self.buffer_vote_request(message, inner);
             return Err(Refused::Overlap);
         }
         self.create_uninitialized_peer(message.region, message.to, output);
@@ -158,12 +158,12 @@ impl Store {
 
     /// Buffers a vote request for a peer that a split has yet to create on this store. Without
     /// this, the new region's first election would often need a second round.
-    fn keep_pending_vote(&mut self, message: &StoreMessage, inner: &Message) {
+    fn buffer_vote_request(&mut self, message: &StoreMessage, inner: &Message) {
         let is_vote = matches!(inner.body, MessageBody::RequestVote { .. });
         let is_known = self.pending_votes.contains_key(&message.region);
         if is_vote
             && inner.term == FIRST_TERM
-            && (is_known || self.pending_votes.len() < PENDING_VOTES_MAX)
+            && (is_known || self.pending_votes.len() < MAX_PENDING_VOTES)
         {
             self.pending_votes.insert(message.region, message.clone());
         }
@@ -173,7 +173,7 @@ impl Store {
         let (region, from) = (message.region, message.from);
         match &message.body {
             PeerMessage::Raft(inner) if inner.body.kind() == MessageKind::Snapshot => {
-                self.offer(region, from, inner, output)
+                self.on_snapshot_offer(region, from, inner, output)
             }
             PeerMessage::Raft(inner) => self.step_raft(region, from, inner.clone(), output),
             PeerMessage::Transfer { last, message } => {
@@ -194,19 +194,19 @@ impl Store {
     ) -> Result<(), Stop> {
         let mut refused = None;
         let is_keepalive = is_keepalive(&message);
-        self.without_waking(region, output, |peer, ctx| {
+        self.with_peer_no_wake(region, output, |peer, ctx| {
             if !is_keepalive {
                 peer.wake(ctx.ticks);
             }
-            peer.remember_peer(from);
+            peer.cache_peer(from);
             match peer.raft.step(message) {
                 Ok(()) => {
                     peer.record_contact(from, ctx);
                     peer.drain(ctx)
                 }
                 Err(error) => {
-                    refused = Refused::of_step(&error);
-                    refused.map_or_else(|| Err(stop_of_step(region, &error)), |_| Ok(()))
+                    refused = Refused::from_step_error(&error);
+                    refused.map_or_else(|| Err(step_error_to_stop(region, &error)), |_| Ok(()))
                 }
             }
         })?;
@@ -259,7 +259,9 @@ fn send_commit_to_candidate(
         term,
         body,
     });
-    output.messages.push(answer(message, epoch, refusal));
+    output
+        .messages
+        .push(build_response(message, epoch, refusal));
 }
 
 /// Notifies a removed peer of its removal if it requests a vote or acts as leader. TinyKV responds
@@ -274,21 +276,25 @@ fn send_tombstone(
     let PeerMessage::Raft(inner) = &message.body else {
         return;
     };
-    let asks_or_leads = matches!(
+    let needs_notice = matches!(
         inner.body,
         MessageBody::RequestVote { .. }
             | MessageBody::PreVote { .. }
             | MessageBody::Append { .. }
             | MessageBody::Heartbeat { .. }
     );
-    if asks_or_leads {
-        let tombstone = answer(message, epoch, PeerMessage::Tombstone { committed });
+    if needs_notice {
+        let tombstone = build_response(message, epoch, PeerMessage::Tombstone { committed });
         output.messages.push(tombstone);
     }
 }
 
 /// Builds a response to `message`, swapping the sender and recipient.
-const fn answer(message: &StoreMessage, epoch: RegionEpoch, body: PeerMessage) -> StoreMessage {
+const fn build_response(
+    message: &StoreMessage,
+    epoch: RegionEpoch,
+    body: PeerMessage,
+) -> StoreMessage {
     StoreMessage {
         region: message.region,
         epoch,
@@ -304,14 +310,14 @@ fn check_entries(message: &Message) -> Result<(), Refused> {
     let MessageBody::Append { entries, .. } = &message.body else {
         return Ok(());
     };
-    let is_sound = entries.iter().all(|entry| match entry.kind {
+    let is_valid = entries.iter().all(|entry| match entry.kind {
         EntryKind::NoOp => entry.data.is_empty(),
-        EntryKind::Normal => read_proposal(entry).is_some(),
-        EntryKind::ConfChange => raft::conf_change_of(entry).is_some_and(|change| {
+        EntryKind::Normal => decode_proposal(entry).is_some(),
+        EntryKind::ConfChange => raft::decode_conf_change(entry).is_some_and(|change| {
             change.is_leave_joint() || codec::decode::<ChangeContext>(&change.context).is_ok()
         }),
     });
-    if is_sound {
+    if is_valid {
         Ok(())
     } else {
         Err(Refused::MalformedEntry)
@@ -319,7 +325,7 @@ fn check_entries(message: &Message) -> Result<(), Refused> {
 }
 
 /// Converts a Raft error that indicates data loss on this disk into a stop reason.
-fn stop_of_step(region: RegionId, error: &raft::StepError) -> Stop {
+fn step_error_to_stop(region: RegionId, error: &raft::StepError) -> Stop {
     match error {
         raft::StepError::CommittedOverwritten { index, theirs, .. } => Stop::CommittedOverwritten {
             region,

@@ -8,20 +8,20 @@ use types::{
 };
 
 use super::Store;
-use crate::{refused::Refused, snapshot::Head};
+use crate::{refused::Refused, snapshot::Header};
 
 impl Store {
     /// Handles a snapshot offer from a leader. The message is passed to Raft once the payload has
     /// arrived, or immediately if the payload is not needed.
-    pub(super) fn offer(
+    pub(super) fn on_snapshot_offer(
         &mut self,
         region: RegionId,
         from: PeerMeta,
         message: &Message,
         output: &mut Output,
     ) -> Result<(), Stop> {
-        let head = match self.check_snapshot(region, message) {
-            Ok(head) => head,
+        let header = match self.check_snapshot(region, message) {
+            Ok(header) => header,
             Err(refused) => {
                 self.reject(refused);
                 return Ok(());
@@ -32,8 +32,8 @@ impl Store {
             return self.step_raft(region, from, message.clone(), output);
         }
         self.with_peer(region, output, |peer, ctx| {
-            peer.remember_peer(from);
-            peer.begin_transfer(from, message.clone(), head);
+            peer.cache_peer(from);
+            peer.begin_transfer(from, message.clone(), header);
             peer.drain(ctx)
         })
     }
@@ -69,7 +69,11 @@ impl Store {
 
     /// Handles a fully received snapshot. Verifies that it is intact and overlaps no other local
     /// region, then passes it to Raft, which decides whether to install it.
-    pub(super) fn arrived(&mut self, region: RegionId, output: &mut Output) -> Result<(), Stop> {
+    pub(super) fn on_snapshot_received(
+        &mut self,
+        region: RegionId,
+        output: &mut Output,
+    ) -> Result<(), Stop> {
         let Some(peer) = self.peers.get(&region) else {
             return Ok(());
         };
@@ -77,10 +81,10 @@ impl Store {
         let Some(receiving) = receiving.filter(|receiving| receiving.is_complete()) else {
             return Ok(());
         };
-        let is_whole = receiving.is_valid();
+        let is_valid = receiving.is_valid();
         let origin = receiving.origin().clone();
         let result = match self.check_snapshot(region, &origin.message) {
-            Ok(_) if is_whole => self.step_raft(region, origin.from, origin.message, output),
+            Ok(_) if is_valid => self.step_raft(region, origin.from, origin.message, output),
             Ok(_) => {
                 self.reject(Refused::BadSnapshot);
                 Ok(())
@@ -100,25 +104,26 @@ impl Store {
 
     /// Whether a snapshot can replace a peer's region. It must contain the peer, and must not
     /// overlap another region of this store.
-    fn check_snapshot(&self, region: RegionId, message: &Message) -> Result<Head, Refused> {
+    fn check_snapshot(&self, region: RegionId, message: &Message) -> Result<Header, Refused> {
         let MessageBody::Snapshot { snapshot } = &message.body else {
             return Err(Refused::BadSnapshot);
         };
-        let head = Head::decode(&snapshot.data).ok_or(Refused::BadSnapshot)?;
+        let header = Header::decode(&snapshot.data).ok_or(Refused::BadSnapshot)?;
         let peer = self.peers.get(&region).ok_or(Refused::UnknownRegion)?;
         if peer.is_blocked() && peer.owned_region().is_some() {
             return Err(Refused::Blocked);
         }
-        let is_ours = head.region.id == region && head.fits(snapshot, peer.name.id);
-        if !is_ours || head.region.peer_on(self.id) != Some(peer.name) {
+        let is_ours =
+            header.region.id == region && header.matches_membership(snapshot, peer.meta.id);
+        if !is_ours || header.region.peer_on(self.id) != Some(peer.meta) {
             return Err(Refused::BadSnapshot);
         }
-        let Region { start, end, .. } = &head.region;
+        let Region { start, end, .. } = &header.region;
         let mut others = self.ranges.overlapping(start, end);
-        let has_room = others.all(|other| other == region);
+        let is_disjoint = others.all(|other| other == region);
         drop(others);
-        if has_room {
-            Ok(head)
+        if is_disjoint {
+            Ok(header)
         } else {
             // Usually this store has not yet applied the split that created the region.
             Err(Refused::Overlap)

@@ -17,29 +17,29 @@ pub const FLUSH_KEYS: u64 = 4_096;
 pub const FLUSH_BYTES: u64 = 4 << 20;
 
 /// Dirty data within these limits is added to any disk write, because it adds little latency.
-const SMALL_KEYS: u64 = 64;
-const SMALL_BYTES: u64 = 16 << 10;
+const SMALL_FLUSH_KEYS: u64 = 64;
+const SMALL_FLUSH_BYTES: u64 = 16 << 10;
 /// How long a small amount of dirty data waits to share another write, in microseconds. Writes are
 /// expensive, and a busy store will issue one soon.
-const FLUSH_AFTER_US: u64 = 50_000;
+const FLUSH_DELAY_US: u64 = 50_000;
 
 impl Store {
     /// Whether there is too much dirty data to accept client writes.
-    pub(super) fn is_full(&self) -> bool {
-        let (keys, bytes) = self.dirty();
+    pub(super) fn exceeds_dirty_limit(&self) -> bool {
+        let (keys, bytes) = self.dirty_stats();
         keys > 2 * FLUSH_KEYS || bytes > 2 * FLUSH_BYTES
     }
 
     /// Returns the number of dirty keys and their size in bytes.
-    fn dirty(&self) -> (u64, u64) {
+    fn dirty_stats(&self) -> (u64, u64) {
         let peers = self.unwritten.iter().filter_map(|id| self.peers.get(id));
         peers.fold((0, 0), |(keys, bytes), peer| {
-            let dirty = peer.data.dirty();
+            let dirty = peer.data.dirty_stats();
             (keys + dirty.0, bytes + dirty.1)
         })
     }
 
-    pub(super) fn durable(&mut self, cycle: Cycle, output: &mut Output) -> Result<(), Stop> {
+    pub(super) fn on_durable(&mut self, cycle: Cycle, output: &mut Output) -> Result<(), Stop> {
         if cycle != self.written || self.written == self.durable {
             self.reject(Refused::UnknownCycle);
             return Ok(());
@@ -49,14 +49,14 @@ impl Store {
         for region in std::mem::take(&mut self.writing) {
             self.with_peer(region, output, |peer, ctx| {
                 ctx.waited_for = Some(event);
-                peer.durable(ctx)
+                peer.on_durable(ctx)
             })?;
         }
         Ok(())
     }
 
     /// The deadline for a standalone flush. `None` if none is scheduled or a write is in flight.
-    pub(super) fn flushes_at(&self) -> Option<StoreTime> {
+    pub(super) fn flush_deadline(&self) -> Option<StoreTime> {
         self.flush_at.filter(|_| self.written == self.durable)
     }
 
@@ -64,7 +64,7 @@ impl Store {
     ///
     /// | Dirty data | Messages wait for the write | No messages wait |
     /// | --- | --- | --- |
-    /// | small ([`SMALL_KEYS`]) | yes | yes, after [`FLUSH_AFTER_US`] |
+    /// | small ([`SMALL_FLUSH_KEYS`]) | yes | yes, after [`FLUSH_DELAY_US`] |
     /// | medium | no | yes |
     /// | large ([`FLUSH_KEYS`]) | yes | yes |
     ///
@@ -76,13 +76,13 @@ impl Store {
             is_urgent |= peer.storage.is_urgent();
             has_rows |= peer.storage.has_rows();
         }
-        let (keys, bytes) = self.dirty();
-        let is_little = keys <= SMALL_KEYS && bytes <= SMALL_BYTES;
+        let (keys, bytes) = self.dirty_stats();
+        let is_small = keys <= SMALL_FLUSH_KEYS && bytes <= SMALL_FLUSH_BYTES;
         if is_urgent {
-            return Some(is_little || keys >= FLUSH_KEYS || bytes >= FLUSH_BYTES);
+            return Some(is_small || keys >= FLUSH_KEYS || bytes >= FLUSH_BYTES);
         }
-        if is_little && !has_rows && !self.unwritten.is_empty() {
-            let at = self.now.plus(FLUSH_AFTER_US);
+        if is_small && !has_rows && !self.unwritten.is_empty() {
+            let at = self.now.plus(FLUSH_DELAY_US);
             let at = *self.flush_at.get_or_insert(at);
             return (at <= self.now).then_some(true);
         }
@@ -105,7 +105,7 @@ impl Store {
             let Some(peer) = self.peers.get_mut(&region) else {
                 continue;
             };
-            let written = peer.write(flush, event);
+            let written = peer.prepare_write(flush, event);
             if ops.is_empty() {
                 ops = written;
             } else {
@@ -114,7 +114,7 @@ impl Store {
             if peer.has_in_flight_write() {
                 self.writing.push(region);
             }
-            if !peer.is_unwritten() {
+            if !peer.has_unwritten_changes() {
                 self.unwritten.remove(&region);
             }
         }

@@ -8,12 +8,12 @@ struct Row {
     course: &'static str,
     ours: &'static str,
     /// How the port differs from the original.
-    different: &'static str,
+    difference: &'static str,
 }
 
 /// Defines the table rows. A row that names a missing test fails to compile.
 macro_rules! rows {
-    ($($course:literal = $ours:ident: $different:literal,)*) => {
+    ($($course:literal = $ours:ident: $difference:literal,)*) => {
         /// Every test, in the order of the course's files.
         static ROWS: &[Row] = &[$(Row {
             course: $course,
@@ -21,7 +21,7 @@ macro_rules! rows {
                 const _: fn() = tinykv::$ours;
                 stringify!($ours)
             },
-            different: $different,
+            difference: $difference,
         }),*];
     };
 }
@@ -80,13 +80,13 @@ fn ports_keep_course_test_names() {
 }
 
 #[test]
-fn the_page_of_course_tests_has_every_row_as_it_is() {
+fn course_tests_doc_matches_table() {
     let page = include_str!("../../../../../docs/reference/course-tests.md");
     let part = page
         .split("\n## ")
         .find(|part| part.starts_with("Part B.3:"));
     let written: Vec<&str> = part
-        .expect("part B.3")
+        .expect("the doc should have a Part B.3 section")
         .lines()
         .filter(|line| line.starts_with('|') && line.contains("`tinykv::"))
         .collect();
@@ -94,9 +94,9 @@ fn the_page_of_course_tests_has_every_row_as_it_is() {
         let Row {
             course,
             ours,
-            different,
+            difference,
         } = row;
-        format!("| {course} | `tinykv::{ours}` | {different} |")
+        format!("| {course} | `tinykv::{ours}` | {difference} |")
     };
     let lines: Vec<String> = ROWS.iter().map(line).collect();
     assert_eq!(written, lines);

@@ -28,21 +28,22 @@ use types::{
 };
 
 use crate::harness::{
-    Loop, R1, R2, apply_state, b, config, edit, get, peer, put, raft, raft_state, region, request,
+    R1, R2, TestEnv, b, config, edit_apply_state, edit_raft_state, edit_row, get, peer, put, raft,
+    region, request,
 };
 
 /// An entry's index and term, in the course's notation.
-type At = (u64, u64);
+type IndexTerm = (u64, u64);
 
-const fn position((index, term): At) -> LogPosition {
+const fn position((index, term): IndexTerm) -> LogPosition {
     LogPosition {
         index: LogIndex::new(index),
         term: Term::new(term),
     }
 }
 
-fn entries(log: &[At]) -> Vec<Entry> {
-    let entry = |at: &At| Entry {
+fn entries(log: &[IndexTerm]) -> Vec<Entry> {
+    let entry = |at: &IndexTerm| Entry {
         index: position(*at).index,
         term: position(*at).term,
         kind: EntryKind::NoOp,
@@ -51,33 +52,33 @@ fn entries(log: &[At]) -> Vec<Entry> {
     log.iter().map(entry).collect()
 }
 
-fn on(id: u64, store: u64) -> PeerMeta {
+fn peer_at(id: u64, store: u64) -> PeerMeta {
     PeerMeta {
         id: PeerId::new(id),
         store: StoreId::new(store),
     }
 }
 
-impl Loop {
+impl TestEnv {
     /// Starts a store after `change` has edited its disk.
     fn start_from(&mut self, n: u64, change: impl FnOnce(&mut DiskImage)) {
         self.settle();
         self.crash(n, true);
         let mut image = self.node(n).disk.image();
         change(&mut image);
-        self.node(n).disk = MemoryDisk::from_image(&image).expect("a sound disk");
+        self.node(n).disk = MemoryDisk::from_image(&image).expect("image should be valid");
         self.start(n);
     }
 
     /// Starts a store with this log. The first entry is compacted, and the rest are uncommitted.
-    fn start_with_log(&mut self, n: u64, log: &[At]) {
+    fn start_with_log(&mut self, n: u64, log: &[IndexTerm]) {
         let (truncated, last) = (position(log[0]), position(log[log.len() - 1]));
         self.start_from(n, |image| {
-            apply_state(image, |state| {
+            edit_apply_state(image, |state| {
                 state.applied = truncated.index;
                 state.truncated = truncated;
             });
-            raft_state(image, |state| {
+            edit_raft_state(image, |state| {
                 state.last = last;
                 state.hard_state.commit = truncated.index;
                 state.hard_state.term = last.term.max(state.hard_state.term);
@@ -95,7 +96,7 @@ impl Loop {
     fn start_with_region(&mut self, n: u64, (start, end): (&str, &str), epoch: RegionEpoch) {
         let key = RowKey::RegionState { region: R1 };
         self.start_from(n, |image| {
-            edit(image, &key, |content| match content {
+            edit_row(image, &key, |content| match content {
                 Content::RegionState(state) => {
                     (state.region.start, state.region.end) = (b(start), b(end));
                     state.region.epoch = epoch;
@@ -110,16 +111,16 @@ impl Loop {
         &mut self,
         passes: fn(&StoreMessage) -> bool,
     ) -> Rc<RefCell<Vec<StoreMessage>>> {
-        let heard = Rc::new(RefCell::new(Vec::new()));
-        let inner = Rc::clone(&heard);
+        let recorded = Rc::new(RefCell::new(Vec::new()));
+        let inner = Rc::clone(&recorded);
         self.intercept = Some(Box::new(move |message| {
             inner.borrow_mut().push(message.clone());
             passes(message)
         }));
-        heard
+        recorded
     }
 
-    fn rows_of(&self, n: u64, table: Table) -> Vec<RowKey> {
+    fn row_keys(&self, n: u64, table: Table) -> Vec<RowKey> {
         let keys = self.nodes[n as usize - 1].disk.rows().keys();
         keys.filter(|key| key.table() == table).cloned().collect()
     }
@@ -127,40 +128,40 @@ impl Loop {
 
 /// A follower with a preset log. The test acts as its leader.
 struct Follower {
-    all: Loop,
-    said: Rc<RefCell<Vec<StoreMessage>>>,
+    env: TestEnv,
+    sent: Rc<RefCell<Vec<StoreMessage>>>,
 }
 
 impl Follower {
-    fn with_log(log: &[At]) -> Self {
-        let mut all = Loop::new(3);
-        all.start_with_log(1, log);
-        all.settle();
-        let said = all.record_messages(|_| false);
-        Self { all, said }
+    fn with_log(log: &[IndexTerm]) -> Self {
+        let mut env = TestEnv::new(3);
+        env.start_with_log(1, log);
+        env.settle();
+        let sent = env.record_messages(|_| false);
+        Self { env, sent }
     }
 
     /// Sends an append and returns the response.
-    fn append(&mut self, prev: At, log: &[At]) -> AppendResult {
-        self.said.borrow_mut().clear();
+    fn append(&mut self, prev: IndexTerm, log: &[IndexTerm]) -> AppendResult {
+        self.sent.borrow_mut().clear();
         let body = MessageBody::Append {
             prev: position(prev),
             entries: entries(log).into(),
             commit: LogIndex::ZERO,
         };
-        let message = Loop::message(2, 1, 9, body);
-        self.all.deliver(1, Input::Message(message));
-        self.all.settle();
-        match raft(&self.said.borrow()[0]).body {
+        let message = TestEnv::message(2, 1, 9, body);
+        self.env.deliver(1, Input::Message(message));
+        self.env.settle();
+        match raft(&self.sent.borrow()[0]).body {
             MessageBody::AppendResponse { result } => result,
             ref other => panic!("{other:?}"),
         }
     }
 
     /// Restarts the follower and returns its uncompacted entries.
-    fn log(&mut self) -> Vec<At> {
-        self.all.restart(1);
-        let log = self.all.node(1).view().log.into_iter();
+    fn log(&mut self) -> Vec<IndexTerm> {
+        self.env.restart(1);
+        let log = self.env.node(1).view().log.into_iter();
         let at = |entry: Entry| (entry.index.get(), entry.term.get());
         log.map(|each| at(each.entry)).collect()
     }
@@ -174,8 +175,8 @@ pub(crate) fn peer_storage_term() {
     for term in 2..=6 {
         let mut follower = Follower::with_log(&[(3, 3), (4, 4), (5, 5)]);
         for own in [4, 5] {
-            let answer = follower.append((own, term), &[]);
-            assert_eq!(answer == matched(own), own == term, "{own}: {answer:?}");
+            let response = follower.append((own, term), &[]);
+            assert_eq!(response == matched(own), own == term, "{own}: {response:?}");
         }
         // Entries before the compacted one are committed, so they match without a term check.
         assert_eq!(follower.append((2, term), &[]), matched(3));
@@ -186,16 +187,16 @@ pub(crate) fn peer_storage_term() {
 
 #[test]
 pub(crate) fn peer_storage_entries() {
-    let mut all = Loop::new(3);
-    all.start_with_log(1, &[(3, 3), (4, 4), (5, 5), (6, 6)]);
-    all.start_with_log(2, &[(3, 3)]);
-    all.start_with_log(3, &[(2, 2)]);
-    let said = all.record_messages(|_| true);
-    all.run_ms(10_000);
-    assert_eq!(all.leader_of(R1), Some(1), "the longest log wins");
+    let mut env = TestEnv::new(3);
+    env.start_with_log(1, &[(3, 3), (4, 4), (5, 5), (6, 6)]);
+    env.start_with_log(2, &[(3, 3)]);
+    env.start_with_log(3, &[(2, 2)]);
+    let sent = env.record_messages(|_| true);
+    env.run_ms(10_000);
+    assert_eq!(env.leader_of(R1), Some(1), "the longest log should win");
     let mut firsts = [BTreeSet::new(), BTreeSet::new()];
     let mut snapshots = [0, 0];
-    for message in said.borrow().iter().filter(|said| said.from == peer(1)) {
+    for message in sent.borrow().iter().filter(|it| it.from == peer(1)) {
         let to = message.to.id.get() as usize - 2;
         match message.body.raft().map(|message| &message.body) {
             Some(MessageBody::Append { entries, .. }) => {
@@ -210,13 +211,13 @@ pub(crate) fn peer_storage_entries() {
     assert!(firsts[1].first().is_none_or(|first| *first > 3));
     assert_eq!(snapshots[0], 0);
     assert!(snapshots[1] > 0);
-    assert_eq!(all.node(2).view().last, all.node(1).view().last);
-    assert_eq!(all.node(3).view().last, all.node(1).view().last);
+    assert_eq!(env.node(2).view().last, env.node(1).view().last);
+    assert_eq!(env.node(3).view().last, env.node(1).view().last);
 }
 
 #[test]
 pub(crate) fn peer_storage_append() {
-    let rows: [(At, &[At], &[At]); 6] = [
+    let rows: [(IndexTerm, &[IndexTerm], &[IndexTerm]); 6] = [
         ((2, 2), &[(3, 3), (4, 4), (5, 5)], &[(4, 4), (5, 5)]),
         ((2, 2), &[(3, 3), (4, 6), (5, 6)], &[(4, 6), (5, 6)]),
         (
@@ -228,21 +229,21 @@ pub(crate) fn peer_storage_append() {
         ((3, 3), &[(4, 5)], &[(4, 5)]),
         ((5, 5), &[(6, 5)], &[(4, 4), (5, 5), (6, 5)]),
     ];
-    for (mut prev, mut log, wanted) in rows {
+    for (mut prev, mut log, expected) in rows {
         let mut follower = Follower::with_log(&[(3, 3), (4, 4), (5, 5)]);
         // A leader never resends acknowledged entries, so these may be compacted.
         while let Some(last) = log.last() {
             let AppendResult::Matched { index } = follower.append(prev, log) else {
-                panic!("{log:?} is refused behind {prev:?}");
+                panic!("append of {log:?} after {prev:?} was rejected");
             };
             if index.get() == last.0 {
                 break;
             }
             let known = log.iter().position(|at| at.0 == index.get());
-            let known = known.expect("an entry of the message");
+            let known = known.expect("matched index should be in the message");
             (prev, log) = (log[known], &log[known + 1..]);
         }
-        assert_eq!(follower.log(), wanted);
+        assert_eq!(follower.log(), expected);
     }
 }
 
@@ -256,8 +257,8 @@ pub(crate) fn peer_storage_clear_meta() {
         Table::ApplyState,
         Table::RegionState,
     ];
-    let count = |all: &Loop| tables.map(|table| all.rows_of(1, table).len());
-    assert_eq!(count(&follower.all), [2, 1, 1, 1], "two runs of entries");
+    let count = |env: &TestEnv| tables.map(|table| env.row_keys(1, table).len());
+    assert_eq!(count(&follower.env), [2, 1, 1, 1], "two runs of entries");
     let tombstone = StoreMessage {
         epoch: RegionEpoch {
             conf_ver: 2,
@@ -266,12 +267,12 @@ pub(crate) fn peer_storage_clear_meta() {
         body: PeerMessage::Tombstone {
             committed: LogPosition::default(),
         },
-        ..Loop::message(2, 1, 9, MessageBody::TimeoutNow)
+        ..TestEnv::message(2, 1, 9, MessageBody::TimeoutNow)
     };
-    follower.all.deliver(1, Input::Message(tombstone));
-    follower.all.settle();
-    assert_eq!(count(&follower.all), [0, 0, 0, 1]);
-    let left = follower.all.node(1).region_state(R1).map(|row| row.state);
+    follower.env.deliver(1, Input::Message(tombstone));
+    follower.env.settle();
+    assert_eq!(count(&follower.env), [0, 0, 0, 1]);
+    let left = follower.env.node(1).region_state(R1).map(|row| row.state);
     assert!(matches!(left, Some(PeerState::Tombstone { .. })));
 }
 
@@ -286,8 +287,8 @@ fn first_write(n: u64, image: &DiskImage) -> Result<Option<DiskWrite>, Stop> {
 #[test]
 pub(crate) fn bootstrap_store() {
     let fresh = DiskImage::default();
-    let first = first_write(1, &fresh).expect("a fresh disk");
-    let first = first.expect("it says whose disk it is");
+    let first = first_write(1, &fresh).expect("an empty disk should boot");
+    let first = first.expect("the bootstrap write should be issued");
     // If the first write is lost, the disk stays empty and the next start issues the same write.
     assert_eq!(first_write(1, &fresh), Ok(Some(first.clone())));
     let mut disk = MemoryDisk::new();
@@ -315,20 +316,20 @@ pub(crate) fn check_key_in_region() {
         ("f", ("c", "f"), false, false),
     ];
     for (key, range, is_in, is_inside) in rows {
-        let mut all = Loop::new(1);
-        all.start_with_region(1, range, region(1).epoch);
-        all.run_ms(500);
-        let answer = all.ask(1, get(key)).result;
-        let wanted = if is_in {
+        let mut env = TestEnv::new(1);
+        env.start_with_region(1, range, region(1).epoch);
+        env.run_ms(500);
+        let response = env.call(1, get(key)).result;
+        let expected = if is_in {
             Ok(CommandResult::Get { value: None })
         } else {
             Err(ReplyError::KeyNotInRegion { region: R1 })
         };
-        assert_eq!(answer, wanted, "{key:?} in {range:?}");
+        assert_eq!(response, expected, "{key:?} in {range:?}");
         // The split key must lie strictly inside the region.
-        all.split(key, &[9]);
-        let is_cut = all.node(1).peer(R2).is_some();
-        assert_eq!(is_cut, is_inside, "{key:?} in {range:?}");
+        env.split(key, &[9]);
+        let is_split = env.node(1).peer(R2).is_some();
+        assert_eq!(is_split, is_inside, "{key:?} in {range:?}");
     }
 }
 
@@ -359,13 +360,13 @@ pub(crate) fn is_initial_msg() {
             false,
         ),
     ];
-    for (body, makes_a_peer) in rows {
+    for (body, creates_peer) in rows {
         // The fourth store has no peer of any region.
-        let mut all = Loop::with(4, 3, config(1, 1, 1).options);
+        let mut env = TestEnv::with_options(4, 3, config(1, 1, 1).options);
         // A message that may create a peer carries the region's range. Ordinary appends do not.
         let replicates = matches!(body, MessageBody::Append { .. });
         let message = StoreMessage {
-            to: on(7, 4),
+            to: peer_at(7, 4),
             range: (!replicates).then(|| (b(""), b(""))),
             body: PeerMessage::Raft(Message {
                 from: PeerId::new(1),
@@ -373,10 +374,10 @@ pub(crate) fn is_initial_msg() {
                 term: Term::new(6),
                 body: body.clone(),
             }),
-            ..Loop::message(1, 1, 6, MessageBody::TimeoutNow)
+            ..TestEnv::message(1, 1, 6, MessageBody::TimeoutNow)
         };
-        all.deliver(4, Input::Message(message));
-        assert_eq!(all.node(4).peer(R1).is_some(), makes_a_peer, "{body:?}");
+        env.deliver(4, Input::Message(message));
+        assert_eq!(env.node(4).peer(R1).is_some(), creates_peer, "{body:?}");
     }
 }
 
@@ -394,38 +395,38 @@ pub(crate) fn epoch_stale() {
         (epoch(9, 10), false),
     ];
     for (own, is_stale) in rows {
-        let mut all = Loop::new(3);
-        all.start_with_region(1, ("", ""), own);
-        all.settle();
-        let said = all.record_messages(|_| false);
+        let mut env = TestEnv::new(3);
+        env.start_with_region(1, ("", ""), own);
+        env.settle();
+        let sent = env.record_messages(|_| false);
         let last = LogPosition::default();
-        let question = MessageBody::RequestVote {
+        let vote_request = MessageBody::RequestVote {
             last,
             transfer: false,
             commit: last,
         };
         let mut message = StoreMessage {
             epoch: epoch(10, 10),
-            from: on(9, 9),
-            ..Loop::message(2, 1, 6, question)
+            from: peer_at(9, 9),
+            ..TestEnv::message(2, 1, 6, vote_request)
         };
         if let PeerMessage::Raft(inner) = &mut message.body {
             inner.from = PeerId::new(9);
         }
-        all.deliver(1, Input::Message(message));
-        let is_told = said
+        env.deliver(1, Input::Message(message));
+        let is_notified = sent
             .borrow()
             .iter()
-            .any(|said| matches!(said.body, PeerMessage::Tombstone { .. }));
-        assert_eq!(is_told, is_stale, "{own}");
+            .any(|it| matches!(it.body, PeerMessage::Tombstone { .. }));
+        assert_eq!(is_notified, is_stale, "{own}");
     }
 }
 
 #[test]
 pub(crate) fn check_region_epoch() {
-    let mut all = Loop::new(1);
-    all.start_with_region(1, ("", ""), epoch(2, 2));
-    all.run_ms(500);
+    let mut env = TestEnv::new(1);
+    env.start_with_region(1, ("", ""), epoch(2, 2));
+    env.run_ms(500);
     let all_epochs = [
         epoch(2, 2),
         epoch(1, 2),
@@ -433,51 +434,59 @@ pub(crate) fn check_region_epoch() {
         epoch(2, 1),
         epoch(2, 3),
     ];
-    for named in all_epochs {
+    for sent_epoch in all_epochs {
         for command in [get("k"), put("k", "v")] {
-            let mut request = request(all.replies.len() as u64 + 100, command);
-            request.epoch = named;
+            let mut request = request(env.replies.len() as u64 + 100, command);
+            request.epoch = sent_epoch;
             let id = request.id;
-            all.deliver(1, Input::Request(request));
-            all.settle();
-            let answer = &all.answers(id)[0].result;
-            let is_refused = matches!(answer, Err(ReplyError::EpochNotMatch { .. }));
-            assert_eq!(is_refused, named.version != 2, "{named}: {answer:?}");
+            env.deliver(1, Input::Request(request));
+            env.settle();
+            let response = &env.replies_to(id)[0].result;
+            let is_refused = matches!(response, Err(ReplyError::EpochNotMatch { .. }));
+            assert_eq!(
+                is_refused,
+                sent_epoch.version != 2,
+                "{sent_epoch}: {response:?}"
+            );
         }
-        let add = OperatorStep::AddPeer { peer: on(7, 4) };
-        let hand_over = OperatorStep::TransferLeader { to: peer(1) };
+        let add = OperatorStep::AddPeer {
+            peer: peer_at(7, 4),
+        };
+        let transfer = OperatorStep::TransferLeader { to: peer(1) };
         let step = |step| FromScheduler::Step {
             region: R1,
-            epoch: named,
+            epoch: sent_epoch,
             step,
         };
         let split = FromScheduler::SplitIds {
             region: R1,
-            epoch: named,
+            epoch: sent_epoch,
             key: b("m"),
             new_region: R2,
             new_peers: vec![PeerId::new(9)],
         };
-        for order in [step(add), step(hand_over), split] {
-            let mut store = all.node(1).store.clone().expect("it is up");
+        for message in [step(add), step(transfer), split] {
+            let mut store = env.node(1).store.clone().expect("store should be up");
             let inputs = vec![Delivered {
                 event: EventId::default(),
-                input: Input::FromScheduler(order.clone()),
+                input: Input::FromScheduler(message.clone()),
             }];
-            let now = StoreTime::new(all.now);
+            let now = StoreTime::new(env.now);
             store.handle(&Envelope { now, inputs }, &mut Output::default());
-            let is_refused = store.refused().contains_key(&Refused::StaleOrder);
-            assert_eq!(is_refused, named != epoch(2, 2), "{order:?}");
+            let is_refused = store
+                .refused()
+                .contains_key(&Refused::StaleSchedulerMessage);
+            assert_eq!(is_refused, sent_epoch != epoch(2, 2), "{message:?}");
         }
     }
 }
 
 #[test]
 pub(crate) fn raftstore_err_to_pb_error() {
-    let mut all = Loop::new(3);
-    let leader = all.elect();
+    let mut env = TestEnv::new(3);
+    let leader = env.elect();
     let other = leader % 3 + 1;
-    let mut errors = vec![all.ask(other, get("k")).result];
+    let mut errors = vec![env.call(other, get("k")).result];
     for change in [
         (|request| request.region = RegionId::new(9)) as fn(&mut types::store::Request),
         |request| request.epoch.version = 7,
@@ -485,25 +494,25 @@ pub(crate) fn raftstore_err_to_pb_error() {
         let mut request = request(100 + errors.len() as u64, get("k"));
         change(&mut request);
         let id = request.id;
-        all.deliver(leader, Input::Request(request));
-        errors.push(all.answers(id)[0].result.clone());
+        env.deliver(leader, Input::Request(request));
+        errors.push(env.replies_to(id)[0].result.clone());
     }
-    all.split("m", &[11, 12, 13]);
-    errors.push(all.ask_in(R1, get("z")));
+    env.split("m", &[11, 12, 13]);
+    errors.push(env.call_in(R1, get("z")));
     // The leader is replaced while this command is in its log.
-    let deposed = all.elect_in(R1);
-    all.cut.insert(StoreId::new(deposed));
+    let deposed = env.elect_in(R1);
+    env.isolated.insert(StoreId::new(deposed));
     let mut lost = request(200, put("a", "v"));
-    lost.epoch = all.shape(deposed, R1).epoch;
+    lost.epoch = env.region_on(deposed, R1).epoch;
     let id = lost.id;
-    all.deliver(deposed, Input::Request(lost));
-    all.run_ms(3_000);
-    all.cut.clear();
-    all.run_ms(1_000);
-    errors.push(all.answers(id)[0].result.clone());
+    env.deliver(deposed, Input::Request(lost));
+    env.run_ms(3_000);
+    env.isolated.clear();
+    env.run_ms(1_000);
+    errors.push(env.replies_to(id)[0].result.clone());
 
     let errors: Vec<ReplyError> = errors.into_iter().filter_map(Result::err).collect();
-    let wanted = [
+    let expected = [
         ReplyError::NotLeader {
             region: R1,
             leader: Some(peer(leader)),
@@ -516,34 +525,39 @@ pub(crate) fn raftstore_err_to_pb_error() {
         },
         ReplyError::KeyNotInRegion { region: R1 },
     ];
-    assert_eq!(errors[..4], wanted);
+    assert_eq!(errors[..4], expected);
     assert!(matches!(errors[4], ReplyError::StaleCommand { .. }));
     for error in errors {
-        let there = codec::encode(&error);
-        assert_eq!(codec::decode::<ReplyError>(&there), Ok(error));
+        let encoded = codec::encode(&error);
+        assert_eq!(codec::decode::<ReplyError>(&encoded), Ok(error));
     }
     // A message for another store.
-    let astray = Loop::message(1, 2, 9, MessageBody::TimeoutNow);
-    all.deliver(3, Input::Message(astray));
-    let refused = all.node(3).store.as_ref().expect("it is up").refused();
+    let misrouted = TestEnv::message(1, 2, 9, MessageBody::TimeoutNow);
+    env.deliver(3, Input::Message(misrouted));
+    let refused = env
+        .node(3)
+        .store
+        .as_ref()
+        .expect("store should be up")
+        .refused();
     assert_eq!(refused.get(&Refused::WrongStore), Some(&1));
 }
 
 #[test]
 pub(crate) fn gc_raft_log() {
-    let mut all = Loop::new(1);
-    all.elect();
+    let mut env = TestEnv::new(1);
+    env.elect();
     for nth in 0..100 {
-        all.ask(1, put(&format!("k{nth}"), "v"));
+        env.call(1, put(&format!("k{nth}"), "v"));
     }
-    all.run_ms(500);
+    env.run_ms(500);
     // The log begins after entry 5, and each entry is a row.
     for (to, gone) in [(10, 10), (50, 40), (50, 0), (60, 10)] {
-        let before = all.rows_of(1, Table::RaftLog);
-        let keep = all.node(1).view().applied.get() - (5 + to);
-        all.admin(R1, AdminCommand::CompactLog { keep });
-        all.run_ms(500);
-        let after = all.rows_of(1, Table::RaftLog);
+        let before = env.row_keys(1, Table::RaftLog);
+        let keep = env.node(1).view().applied.get() - (5 + to);
+        env.admin(R1, AdminCommand::CompactLog { keep });
+        env.run_ms(500);
+        let after = env.row_keys(1, Table::RaftLog);
         let removed = before.iter().filter(|row| !after.contains(row));
         assert_eq!(removed.count(), gone, "up to {to}");
         let first = LogIndex::new(5 + to + 1);
@@ -558,41 +572,44 @@ pub(crate) fn split_check() {
         region_split_bytes: 50,
         ..config(1, 1, 1).options
     };
-    let mut all = Loop::with(1, 1, options);
+    let mut env = TestEnv::with_options(1, 1, options);
     // Five pairs of 21 bytes: versions of three keys.
     for key in ["k1 2", "k1 1", "k2 2", "k2 1", "k3 3"] {
-        all.write(R1, key, "seventeen  bytes!");
+        env.write(R1, key, "seventeen  bytes!");
     }
-    all.run_ms(500);
-    let asked = all.to_scheduler.iter().find_map(|(_, word)| match word {
-        ToScheduler::AskSplit { key, .. } => Some(key.clone()),
-        _ => None,
-    });
-    assert_eq!(asked, Some(b("k2 1")));
+    env.run_ms(500);
+    let split_key = env
+        .to_scheduler
+        .iter()
+        .find_map(|(_, message)| match message {
+            ToScheduler::AskSplit { key, .. } => Some(key.clone()),
+            _ => None,
+        });
+    assert_eq!(split_key, Some(b("k2 1")));
 }
 
 /// The partitioned store.
-const AWAY: u64 = 3;
+const LAGGING: u64 = 3;
 
 /// Builds a cluster in which a reconnected store needs a snapshot of `keys` keys.
-fn behind(keys: u64) -> Loop {
+fn cluster_needing_snapshot(keys: u64) -> TestEnv {
     let options = StoreOptions {
         log_gc_entries: 10,
         snapshot_chunk_bytes: 100,
         ..config(1, 1, 1).options
     };
-    let mut all = Loop::with(3, 3, options);
-    all.cut.insert(StoreId::new(AWAY));
+    let mut env = TestEnv::with_options(3, 3, options);
+    env.isolated.insert(StoreId::new(LAGGING));
     for nth in 0..30 {
-        all.write(R1, &format!("k{nth:02}"), "a value of some bytes");
+        env.write(R1, &format!("k{nth:02}"), "a value of some bytes");
     }
     for nth in keys..30 {
-        let deleted = all.ask_in(R1, Command::delete(b(&format!("k{nth:02}"))));
+        let deleted = env.call_in(R1, Command::delete(b(&format!("k{nth:02}"))));
         assert_eq!(deleted, Ok(CommandResult::Delete));
     }
-    all.run_ms(500);
-    all.cut.clear();
-    all
+    env.run_ms(500);
+    env.isolated.clear();
+    env
 }
 
 /// Returns the index, bytes and checksum of a chunk message.
@@ -607,25 +624,25 @@ fn chunk(message: &StoreMessage) -> Option<(u32, &Bytes, u32)> {
 }
 
 /// A message filter that drops all chunks except the first two.
-fn is_early(message: &StoreMessage) -> bool {
+fn passes_first_two_chunks(message: &StoreMessage) -> bool {
     chunk(message).is_none_or(|(nth, ..)| nth < 2)
 }
 
 #[test]
 pub(crate) fn snap_gen_meta() {
-    let mut all = behind(30);
-    let said = all.record_messages(is_early);
-    all.run_ms(1_000);
+    let mut env = cluster_needing_snapshot(30);
+    let sent = env.record_messages(passes_first_two_chunks);
+    env.run_ms(1_000);
     // The first row records the snapshot's chunk count and last entry.
-    let SnapshotState::Receiving { last, got: 2, of } = all.node(AWAY).view().snapshot else {
-        panic!("{:?}", all.node(AWAY).view().snapshot);
+    let SnapshotState::Receiving { last, got: 2, of } = env.node(LAGGING).view().snapshot else {
+        panic!("{:?}", env.node(LAGGING).view().snapshot);
     };
-    all.intercept = None;
-    let later = all.record_messages(|_| true);
-    all.run_ms(1_000);
-    assert_eq!(all.node(AWAY).view().truncated, last);
-    let said: Vec<StoreMessage> = [said.take(), later.take()].concat();
-    let chunks: Vec<_> = said.iter().filter_map(chunk).collect();
+    env.intercept = None;
+    let later = env.record_messages(|_| true);
+    env.run_ms(1_000);
+    assert_eq!(env.node(LAGGING).view().truncated, last);
+    let sent: Vec<StoreMessage> = [sent.take(), later.take()].concat();
+    let chunks: Vec<_> = sent.iter().filter_map(chunk).collect();
     assert!(chunks.iter().map(|(nth, ..)| *nth).is_sorted());
     let nths: BTreeSet<u32> = chunks.iter().map(|(nth, ..)| *nth).collect();
     assert!(of > 5 && nths.into_iter().eq(0..of));
@@ -636,14 +653,14 @@ pub(crate) fn snap_gen_meta() {
 
 #[test]
 pub(crate) fn snap_display_path() {
-    let mut all = behind(30);
-    all.record_messages(is_early);
-    all.run_ms(1_000);
-    let parts = all.rows_of(AWAY, Table::Snapshots);
+    let mut env = cluster_needing_snapshot(30);
+    env.record_messages(passes_first_two_chunks);
+    env.run_ms(1_000);
+    let parts = env.row_keys(LAGGING, Table::Snapshots);
     let names: BTreeSet<Bytes> = parts.iter().map(rows::tinykv_key).collect();
-    assert_eq!((parts.len(), names.len()), (3, 3), "a head and two chunks");
+    assert_eq!((parts.len(), names.len()), (3, 3), "header + 2 chunks");
     for key in parts {
-        let value = all.node(AWAY).disk.rows()[&key].clone();
+        let value = env.node(LAGGING).disk.rows()[&key].clone();
         assert!(!rows::fields(&Row { key, value }).is_empty());
     }
 }
@@ -651,23 +668,23 @@ pub(crate) fn snap_display_path() {
 #[test]
 pub(crate) fn snap_file() {
     for keys in [30, 0] {
-        let mut all = behind(keys);
-        let said = all.record_messages(|_| true);
-        all.run_ms(3_000);
-        let heads = said
+        let mut env = cluster_needing_snapshot(keys);
+        let sent = env.record_messages(|_| true);
+        env.run_ms(3_000);
+        let headers = sent
             .borrow()
             .iter()
-            .filter(|said| said.body.kind() == MessageKind::Snapshot)
+            .filter(|it| it.body.kind() == MessageKind::Snapshot)
             .count();
-        assert!(heads > 0, "it came by snapshot");
-        let leader = all.elect_in(R1);
-        let data = all.node(leader).view().data;
+        assert!(headers > 0, "no snapshot was sent");
+        let leader = env.elect_in(R1);
+        let data = env.node(leader).view().data;
         assert_eq!(data.len() as u64, keys);
-        assert_eq!(all.node(AWAY).view().data, data);
-        assert_eq!(all.rows_of(AWAY, Table::Snapshots), []);
-        assert_eq!(all.rows_of(AWAY, Table::Data).len() as u64, keys);
-        all.restart(AWAY);
-        assert_eq!(all.node(AWAY).view().data, data);
-        all.assert_consistent();
+        assert_eq!(env.node(LAGGING).view().data, data);
+        assert_eq!(env.row_keys(LAGGING, Table::Snapshots), []);
+        assert_eq!(env.row_keys(LAGGING, Table::Data).len() as u64, keys);
+        env.restart(LAGGING);
+        assert_eq!(env.node(LAGGING).view().data, data);
+        env.assert_consistent();
     }
 }

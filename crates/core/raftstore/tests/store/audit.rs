@@ -14,8 +14,8 @@ use types::{
 };
 
 use crate::{
-    damage::healthy,
-    harness::{R1, apply_state, b, edit, put, raft_state, request},
+    damage::healthy_disks,
+    harness::{R1, b, edit_apply_state, edit_raft_state, edit_row, put, request},
 };
 
 type Disks = Vec<(StoreId, DiskImage)>;
@@ -31,9 +31,9 @@ fn remove(image: &mut DiskImage, key: &RowKey) {
 }
 
 /// Changes the first entry of the log row at `at`.
-fn entry(image: &mut DiskImage, at: usize, change: impl FnOnce(&mut types::raft::Entry)) {
+fn edit_entry(image: &mut DiskImage, at: usize, change: impl FnOnce(&mut types::raft::Entry)) {
     let key = log_keys(image).swap_remove(at);
-    edit(image, &key, |content| match content {
+    edit_row(image, &key, |content| match content {
         Content::RaftLog(run) => change(&mut run.entries[0]),
         other => panic!("{other:?}"),
     });
@@ -46,12 +46,12 @@ fn data_key(key: &str) -> RowKey {
     }
 }
 
-fn found(plant: impl FnOnce(&mut Disks), is: fn(&Finding) -> bool) {
-    let mut disks = healthy();
+fn assert_detects(corrupt: impl FnOnce(&mut Disks), is_expected: fn(&Finding) -> bool) {
+    let mut disks = healthy_disks();
     assert_eq!(audit::check(&disks).findings, []);
-    plant(&mut disks);
+    corrupt(&mut disks);
     let findings = audit::check(&disks).findings;
-    assert!(findings.iter().any(is), "{findings:#?}");
+    assert!(findings.iter().any(is_expected), "{findings:#?}");
     assert!(
         findings
             .iter()
@@ -59,15 +59,15 @@ fn found(plant: impl FnOnce(&mut Disks), is: fn(&Finding) -> bool) {
     );
 }
 
-fn says(finding: &Finding, words: &str) -> bool {
-    matches!(finding, Finding::Contradiction { reason, .. } if reason.contains(words))
+fn is_contradiction(finding: &Finding, text: &str) -> bool {
+    matches!(finding, Finding::Contradiction { reason, .. } if reason.contains(text))
 }
 
 #[test]
 fn detects_corrupt_row_in_each_table() {
-    let rows = healthy()[0].1.rows.len();
+    let rows = healthy_disks()[0].1.rows.len();
     for at in 0..rows {
-        found(
+        assert_detects(
             |disks| disks[0].1.rows[at].value.crc ^= 1,
             |finding| matches!(finding, Finding::BadRow { store, .. } if store.get() == 1),
         );
@@ -77,11 +77,11 @@ fn detects_corrupt_row_in_each_table() {
 #[test]
 fn detects_missing_rows() {
     let is_missing = |finding: &Finding| matches!(finding, Finding::Missing { .. });
-    found(
+    assert_detects(
         |disks| remove(&mut disks[1].1, &RowKey::LastCycle),
         is_missing,
     );
-    found(
+    assert_detects(
         |disks| remove(&mut disks[1].1, &RowKey::StoreIdent),
         is_missing,
     );
@@ -90,16 +90,16 @@ fn detects_missing_rows() {
         RowKey::ApplyState { region: R1 },
         RowKey::RegionState { region: R1 },
     ] {
-        found(
+        assert_detects(
             |disks| remove(&mut disks[1].1, &key),
-            |finding| says(finding, "row is missing"),
+            |finding| is_contradiction(finding, "row is missing"),
         );
     }
 }
 
 #[test]
 fn detects_foreign_and_newer_disks() {
-    found(
+    assert_detects(
         |disks| {
             let (one, other) = (disks[0].1.clone(), disks[1].1.clone());
             disks[0].1 = other;
@@ -110,9 +110,9 @@ fn detects_foreign_and_newer_disks() {
             matches!(finding, Finding::BadRow { damage, .. } if foreign(damage))
         },
     );
-    found(
+    assert_detects(
         |disks| {
-            edit(
+            edit_row(
                 &mut disks[0].1,
                 &RowKey::StoreIdent,
                 |content| match content {
@@ -130,78 +130,78 @@ fn detects_foreign_and_newer_disks() {
 
 #[test]
 fn detects_log_gap() {
-    found(
+    assert_detects(
         |disks| {
             let key = log_keys(&disks[0].1).swap_remove(1);
             remove(&mut disks[0].1, &key);
         },
-        |finding| says(finding, "are missing"),
+        |finding| is_contradiction(finding, "are missing"),
     );
 }
 
 #[test]
 fn detects_log_end_mismatch() {
-    found(
+    assert_detects(
         |disks| {
-            raft_state(&mut disks[0].1, |state| {
+            edit_raft_state(&mut disks[0].1, |state| {
                 state.last.index = state.last.index.next();
             });
         },
-        |finding| says(finding, "the log ends at"),
+        |finding| is_contradiction(finding, "the log ends at"),
     );
-    found(
-        |disks| raft_state(&mut disks[0].1, |state| state.last.term = Term::new(5)),
-        |finding| says(finding, "the log ends at"),
+    assert_detects(
+        |disks| edit_raft_state(&mut disks[0].1, |state| state.last.term = Term::new(5)),
+        |finding| is_contradiction(finding, "the log ends at"),
     );
 }
 
 #[test]
 fn detects_out_of_order_indexes() {
-    let far = LogIndex::new(99);
-    found(
-        |disks| apply_state(&mut disks[0].1, |state| state.applied = far),
-        |finding| says(finding, "applied 99 is above last index"),
+    let too_high = LogIndex::new(99);
+    assert_detects(
+        |disks| edit_apply_state(&mut disks[0].1, |state| state.applied = too_high),
+        |finding| is_contradiction(finding, "applied 99 is above last index"),
     );
-    found(
+    assert_detects(
         |disks| {
-            raft_state(&mut disks[0].1, |state| {
+            edit_raft_state(&mut disks[0].1, |state| {
                 state.hard_state.commit = LogIndex::new(6);
             });
         },
-        |finding| says(finding, "is above commit 6"),
+        |finding| is_contradiction(finding, "is above commit 6"),
     );
-    found(
-        |disks| raft_state(&mut disks[0].1, |state| state.hard_state.commit = far),
-        |finding| says(finding, "commit 99 is above last index"),
+    assert_detects(
+        |disks| edit_raft_state(&mut disks[0].1, |state| state.hard_state.commit = too_high),
+        |finding| is_contradiction(finding, "commit 99 is above last index"),
     );
-    found(
-        |disks| apply_state(&mut disks[0].1, |state| state.truncated.index = far),
-        |finding| says(finding, "truncated 99 is above applied"),
+    assert_detects(
+        |disks| edit_apply_state(&mut disks[0].1, |state| state.truncated.index = too_high),
+        |finding| is_contradiction(finding, "truncated 99 is above applied"),
     );
-    found(
+    assert_detects(
         |disks| {
-            raft_state(&mut disks[0].1, |state| {
+            edit_raft_state(&mut disks[0].1, |state| {
                 state.hard_state.term = Term::new(5);
             });
         },
-        |finding| says(finding, "the hard state is of T5"),
+        |finding| is_contradiction(finding, "the hard state is of T5"),
     );
 }
 
 #[test]
 fn detects_entry_without_command() {
-    found(
-        |disks| entry(&mut disks[0].1, 1, |entry| entry.data = b("nonsense")),
-        |finding| says(finding, "has no command"),
+    assert_detects(
+        |disks| edit_entry(&mut disks[0].1, 1, |entry| entry.data = b("nonsense")),
+        |finding| is_contradiction(finding, "has no command"),
     );
 }
 
 #[test]
 fn detects_different_entries_at_same_position() {
-    found(
+    assert_detects(
         |disks| {
             let other = codec::encode(&request(77, put("k0", "other")));
-            entry(&mut disks[0].1, 1, |entry| entry.data = other.into());
+            edit_entry(&mut disks[0].1, 1, |entry| entry.data = other.into());
         },
         |finding| matches!(finding, Finding::EntriesDiffer { .. }),
     );
@@ -209,16 +209,16 @@ fn detects_different_entries_at_same_position() {
 
 #[test]
 fn detects_diverging_log_prefix() {
-    let plant = |disks: &mut Disks| {
-        entry(&mut disks[0].1, 0, |entry| {
+    let corrupt = |disks: &mut Disks| {
+        edit_entry(&mut disks[0].1, 0, |entry| {
             assert_eq!(entry.kind, EntryKind::NoOp);
             entry.term = Term::new(5);
         });
     };
-    found(plant, |finding| {
+    assert_detects(corrupt, |finding| {
         matches!(finding, Finding::PrefixesDiffer { .. })
     });
-    found(plant, |finding| {
+    assert_detects(corrupt, |finding| {
         matches!(finding, Finding::CommittedDiffer { .. })
     });
 }
@@ -226,10 +226,10 @@ fn detects_diverging_log_prefix() {
 #[test]
 fn detects_different_data_at_same_index() {
     let differ = |finding: &Finding| matches!(finding, Finding::DataDiffer { .. });
-    found(|disks| remove(&mut disks[0].1, &data_key("k3")), differ);
-    found(
+    assert_detects(|disks| remove(&mut disks[0].1, &data_key("k3")), differ);
+    assert_detects(
         |disks| {
-            edit(&mut disks[0].1, &data_key("k3"), |content| {
+            edit_row(&mut disks[0].1, &data_key("k3"), |content| {
                 *content = Content::Data(b("other"));
             });
         },
@@ -239,10 +239,10 @@ fn detects_different_data_at_same_index() {
 
 #[test]
 fn replays_lagging_disk_before_comparing_data() {
-    let mut disks = healthy();
+    let mut disks = healthy_disks();
     // Disk 1 has the data from before its last flush, and the newest log.
     let applied = audit::check(&disks).stores[0].regions[0].applied;
-    apply_state(&mut disks[0].1, |state| {
+    edit_apply_state(&mut disks[0].1, |state| {
         state.applied = state.applied.prev();
     });
     assert_eq!(applied, LogIndex::new(12));
@@ -250,7 +250,7 @@ fn replays_lagging_disk_before_comparing_data() {
     assert_eq!(
         audit::check(&disks).findings,
         [],
-        "the log brings the key back"
+        "replaying the log should restore the key"
     );
     remove(&mut disks[0].1, &data_key("k4"));
     let findings = audit::check(&disks).findings;
@@ -259,10 +259,10 @@ fn replays_lagging_disk_before_comparing_data() {
 
 #[test]
 fn detects_key_outside_all_regions() {
-    found(
+    assert_detects(
         |disks| {
             let key = RowKey::RegionState { region: R1 };
-            edit(&mut disks[0].1, &key, |content| match content {
+            edit_row(&mut disks[0].1, &key, |content| match content {
                 Content::RegionState(state) => state.region.end = b("k2"),
                 other => panic!("{other:?}"),
             });
@@ -273,10 +273,10 @@ fn detects_key_outside_all_regions() {
 
 #[test]
 fn detects_different_regions_at_same_epoch() {
-    found(
+    assert_detects(
         |disks| {
             let key = RowKey::RegionState { region: R1 };
-            edit(&mut disks[0].1, &key, |content| match content {
+            edit_row(&mut disks[0].1, &key, |content| match content {
                 Content::RegionState(state) => state.region.end = b("z"),
                 other => panic!("{other:?}"),
             });
@@ -287,7 +287,7 @@ fn detects_different_regions_at_same_epoch() {
 
 #[test]
 fn detects_out_of_order_rows() {
-    found(
+    assert_detects(
         |disks| disks[2].1.rows.swap(3, 4),
         |finding| matches!(finding, Finding::Order { .. }),
     );
@@ -302,7 +302,7 @@ fn acknowledged_write_must_be_on_majority() {
             value: Some(b("v")),
         })
         .collect();
-    let mut disks = healthy();
+    let mut disks = healthy_disks();
     let check = |disks: &Disks| audit::check_acknowledged(disks, &acknowledged).findings;
     assert_eq!(check(&disks), []);
     // With one empty disk, the other two are a majority. With two, the data is lost.
@@ -321,14 +321,14 @@ fn acknowledged_write_must_be_on_majority() {
         value: None,
     };
     assert_eq!(
-        audit::check_acknowledged(&healthy(), &[deleted]).findings,
+        audit::check_acknowledged(&healthy_disks(), &[deleted]).findings,
         []
     );
 }
 
 #[test]
 fn summary_counts_rows_and_entries() {
-    let disks = healthy();
+    let disks = healthy_disks();
     let report = audit::check(&disks);
     assert!(report.is_clean());
     let summary = &report.stores[1];

@@ -7,7 +7,7 @@ use types::{
     store::{ColumnFamily, CommandResult},
 };
 
-use crate::harness::{Loop, b, get, put};
+use crate::harness::{TestEnv, b, get, put};
 
 #[derive(Debug, Clone)]
 enum Step {
@@ -15,10 +15,10 @@ enum Step {
     Get(u64),
     Crash { store: u64, keep_write: bool },
     Start(u64),
-    Cut(u64),
+    Isolate(u64),
     Heal,
     Stall(u64),
-    Flow,
+    Unstall,
     Run(u64),
 }
 
@@ -30,44 +30,44 @@ fn steps() -> impl Strategy<Value = Vec<Step>> {
         1 => (store.clone(), any::<bool>())
             .prop_map(|(store, keep_write)| Step::Crash { store, keep_write }),
         2 => store.clone().prop_map(Step::Start),
-        1 => store.clone().prop_map(Step::Cut),
+        1 => store.clone().prop_map(Step::Isolate),
         1 => Just(Step::Heal),
         1 => store.prop_map(Step::Stall),
-        1 => Just(Step::Flow),
+        1 => Just(Step::Unstall),
         5 => (1_u64..1_500).prop_map(Step::Run),
     ];
     prop::collection::vec(step, 10..80)
 }
 
 /// Submits a command without waiting. Uses the leader if there is one and `n != 1`, else store `n`.
-fn submit(all: &mut Loop, n: u64, is_put: bool, sent: &mut Vec<types::store::RequestId>) {
-    let to = all.leader().filter(|_| n != 1).unwrap_or(n);
-    if all.node(to).store.is_none() {
+fn submit(env: &mut TestEnv, n: u64, is_put: bool, sent: &mut Vec<types::store::RequestId>) {
+    let to = env.leader().filter(|_| n != 1).unwrap_or(n);
+    if env.node(to).store.is_none() {
         return;
     }
     // The request number makes the key and value unique.
     let name = format!("{}", sent.len());
     let command = if is_put { put(&name, &name) } else { get("0") };
-    sent.push(all.submit(to, command));
+    sent.push(env.submit(to, command));
 }
 
-fn step(all: &mut Loop, step: &Step, sent: &mut Vec<types::store::RequestId>) {
+fn apply_step(env: &mut TestEnv, step: &Step, sent: &mut Vec<types::store::RequestId>) {
     match *step {
-        Step::Put(n) => submit(all, n, true, sent),
-        Step::Get(n) => submit(all, n, false, sent),
-        Step::Crash { store, keep_write } => all.crash(store, keep_write),
-        Step::Start(n) if all.node(n).store.is_none() => all.start(n),
+        Step::Put(n) => submit(env, n, true, sent),
+        Step::Get(n) => submit(env, n, false, sent),
+        Step::Crash { store, keep_write } => env.crash(store, keep_write),
+        Step::Start(n) if env.node(n).store.is_none() => env.start(n),
         Step::Start(_) => {}
-        Step::Cut(n) => {
-            all.cut.insert(StoreId::new(n));
+        Step::Isolate(n) => {
+            env.isolated.insert(StoreId::new(n));
         }
-        Step::Heal => all.cut.clear(),
-        Step::Stall(n) => all.node(n).disk_stalls = true,
-        Step::Flow => all
+        Step::Heal => env.isolated.clear(),
+        Step::Stall(n) => env.node(n).disk_stalls = true,
+        Step::Unstall => env
             .nodes
             .iter_mut()
             .for_each(|node| node.disk_stalls = false),
-        Step::Run(ms) => all.run_ms(ms),
+        Step::Run(ms) => env.run_ms(ms),
     }
 }
 
@@ -83,33 +83,35 @@ proptest! {
 
     #[test]
     fn random_faults_preserve_acknowledged_writes(steps in steps()) {
-        let mut all = Loop::new(3);
+        let mut env = TestEnv::new(3);
         let mut sent = Vec::new();
-        for one in &steps {
-            step(&mut all, one, &mut sent);
-            prop_assert_eq!(audit::check(&all.images()).findings, vec![]);
+        for next in &steps {
+            apply_step(&mut env, next, &mut sent);
+            prop_assert_eq!(audit::check(&env.images()).findings, vec![]);
         }
         let acknowledged: Vec<Acknowledged> = sent
             .iter()
             .enumerate()
-            .filter(|(_, id)| all.answers(**id).iter().any(|r| r.result == Ok(CommandResult::Put)))
+            .filter(|(_, id)| {
+                env.replies_to(**id).iter().any(|r| r.result == Ok(CommandResult::Put))
+            })
             .map(|(at, _)| Acknowledged {
                 cf: ColumnFamily::Default,
                 key: b(&at.to_string()),
                 value: Some(b(&at.to_string())),
             })
             .collect();
-        prop_assert_eq!(audit::check_acknowledged(&all.images(), &acknowledged).findings, vec![]);
-        for one in [Step::Flow, Step::Heal, Step::Start(1), Step::Start(2), Step::Start(3)] {
-            step(&mut all, &one, &mut sent);
+        prop_assert_eq!(audit::check_acknowledged(&env.images(), &acknowledged).findings, vec![]);
+        for next in [Step::Unstall, Step::Heal, Step::Start(1), Step::Start(2), Step::Start(3)] {
+            apply_step(&mut env, &next, &mut sent);
         }
-        all.run_ms(3_000);
-        let leader = all.elect();
-        all.ask(leader, put("end", "1"));
-        all.run_ms(2_000);
-        let report = audit::check_acknowledged(&all.images(), &acknowledged);
+        env.run_ms(3_000);
+        let leader = env.elect();
+        env.call(leader, put("end", "1"));
+        env.run_ms(2_000);
+        let report = audit::check_acknowledged(&env.images(), &acknowledged);
         prop_assert_eq!(report.findings, vec![]);
-        let views = [1, 2, 3].map(|n| all.node(n).view());
+        let views = [1, 2, 3].map(|n| env.node(n).view());
         prop_assert_eq!(&views[0].data, &views[1].data);
         prop_assert_eq!(&views[0].data, &views[2].data);
         for write in &acknowledged {
@@ -117,7 +119,7 @@ proptest! {
             prop_assert!(views[0].data.contains(&pair), "{:?} is gone", write.key);
         }
         for id in &sent {
-            prop_assert!(all.answers(*id).len() <= 1);
+            prop_assert!(env.replies_to(*id).len() <= 1);
         }
     }
 }

@@ -7,12 +7,12 @@ use types::{
     view::FactBody,
 };
 
-use crate::harness::{Loop, b, get, pair, put};
+use crate::harness::{TestEnv, b, get, pair, put};
 
-fn some_work(all: &mut Loop) -> u64 {
-    let leader = all.elect();
+fn run_workload(env: &mut TestEnv) -> u64 {
+    let leader = env.elect();
     for n in 0..20 {
-        let reply = all.ask(leader, put(&format!("k{}", n % 7), &format!("v{n}")));
+        let reply = env.call(leader, put(&format!("k{}", n % 7), &format!("v{n}")));
         assert_eq!(reply.result, Ok(CommandResult::Put));
     }
     leader
@@ -20,98 +20,101 @@ fn some_work(all: &mut Loop) -> u64 {
 
 #[test]
 fn first_leader_has_term_six_and_serves_commands() {
-    let mut all = Loop::new(3);
-    let leader = all.elect();
-    assert_eq!(all.node(leader).view().hard_state.term, Term::new(6));
+    let mut env = TestEnv::new(3);
+    let leader = env.elect();
+    assert_eq!(env.node(leader).view().hard_state.term, Term::new(6));
     assert_eq!(
-        all.ask(leader, put("a", "1")).result,
+        env.call(leader, put("a", "1")).result,
         Ok(CommandResult::Put)
     );
-    assert_eq!(all.ask(leader, put("b", "")).result, Ok(CommandResult::Put));
     assert_eq!(
-        all.ask(leader, put("c", "3")).result,
+        env.call(leader, put("b", "")).result,
+        Ok(CommandResult::Put)
+    );
+    assert_eq!(
+        env.call(leader, put("c", "3")).result,
         Ok(CommandResult::Put)
     );
     let value = Some(b(""));
     assert_eq!(
-        all.ask(leader, get("b")).result,
+        env.call(leader, get("b")).result,
         Ok(CommandResult::Get { value })
     );
     let delete = Command::delete(b("a"));
-    assert_eq!(all.ask(leader, delete).result, Ok(CommandResult::Delete));
+    assert_eq!(env.call(leader, delete).result, Ok(CommandResult::Delete));
     let value = None;
     assert_eq!(
-        all.ask(leader, get("a")).result,
+        env.call(leader, get("a")).result,
         Ok(CommandResult::Get { value })
     );
     let scan = Command::scan(b(""), b(""), 10);
     let pairs = vec![(b("b"), b("")), (b("c"), b("3"))];
     assert_eq!(
-        all.ask(leader, scan).result,
+        env.call(leader, scan).result,
         Ok(CommandResult::Scan { pairs })
     );
-    all.run_ms(1_000);
+    env.run_ms(1_000);
     for n in 1..=3 {
-        let view = all.node(n).view();
+        let view = env.node(n).view();
         assert_eq!(view.applied, LogIndex::new(13));
         assert_eq!(view.flushed, view.applied);
         assert_eq!(view.data, [pair("b", ""), pair("c", "3")]);
     }
-    assert_eq!(audit::check(&all.images()).findings, []);
+    assert_eq!(audit::check(&env.images()).findings, []);
 }
 
 #[test]
 fn crashed_store_recovers_and_catches_up() {
     for keep_write in [false, true] {
-        let mut all = Loop::new(3);
-        let leader = some_work(&mut all);
-        all.node(leader).disk_stalls = true;
-        all.submit(leader, put("open", "write"));
-        all.crash(leader, keep_write);
-        all.node(leader).disk_stalls = false;
-        let next = all.elect();
+        let mut env = TestEnv::new(3);
+        let leader = run_workload(&mut env);
+        env.node(leader).disk_stalls = true;
+        env.submit(leader, put("open", "write"));
+        env.crash(leader, keep_write);
+        env.node(leader).disk_stalls = false;
+        let next = env.elect();
         assert_ne!(next, leader);
-        all.ask(next, put("meanwhile", "1"));
-        all.start(leader);
-        all.run_ms(1_000);
-        let view = all.node(leader).view();
-        assert_eq!(view.data, all.node(next).view().data);
+        env.call(next, put("meanwhile", "1"));
+        env.start(leader);
+        env.run_ms(1_000);
+        let view = env.node(leader).view();
+        assert_eq!(view.data, env.node(next).view().data);
         assert!(view.data.contains(&pair("k0", "v14")));
         assert!(view.data.contains(&pair("meanwhile", "1")));
-        assert_eq!(audit::check(&all.images()).findings, []);
+        assert_eq!(audit::check(&env.images()).findings, []);
     }
 }
 
 #[test]
 fn full_cluster_restart_loses_no_data() {
-    let mut all = Loop::new(3);
-    some_work(&mut all);
+    let mut env = TestEnv::new(3);
+    run_workload(&mut env);
     for n in 1..=3 {
-        all.crash(n, false);
+        env.crash(n, false);
     }
     for n in 1..=3 {
-        all.start(n);
+        env.start(n);
     }
-    let leader = all.elect();
+    let leader = env.elect();
     let value = Some(b("v19"));
     assert_eq!(
-        all.ask(leader, get("k5")).result,
+        env.call(leader, get("k5")).result,
         Ok(CommandResult::Get { value })
     );
 }
 
 #[test]
 fn store_boots_from_any_write_prefix() {
-    let mut all = Loop::new(3);
-    some_work(&mut all);
-    all.run_ms(500);
-    let whole = all.images();
+    let mut env = TestEnv::new(3);
+    run_workload(&mut env);
+    env.run_ms(500);
+    let final_images = env.images();
     for n in 1..=3_u64 {
-        let writes = all.node(n).writes.clone();
+        let writes = env.node(n).writes.clone();
         let mut disk = MemoryDisk::new();
         for write in writes {
             disk.apply(&write);
-            let mut disks = whole.clone();
+            let mut disks = final_images.clone();
             disks[n as usize - 1].1 = disk.image();
             assert_eq!(audit::check(&disks).findings, []);
             let mut output = types::io::Output::default();
@@ -122,7 +125,7 @@ fn store_boots_from_any_write_prefix() {
                 types::event::EventId::default(),
                 &mut output,
             );
-            let store = store.expect("every prefix boots");
+            let store = store.expect("store should boot from every write prefix");
             let view = &store.view().peers[0];
             assert_eq!(view.applied, view.hard_state.commit);
         }
@@ -131,10 +134,10 @@ fn store_boots_from_any_write_prefix() {
 
 #[test]
 fn disk_round_trips_through_image() {
-    let mut all = Loop::new(3);
-    some_work(&mut all);
-    let disk = &all.node(1).disk;
-    let again = MemoryDisk::from_image(&disk.image()).expect("a sound image");
+    let mut env = TestEnv::new(3);
+    run_workload(&mut env);
+    let disk = &env.node(1).disk;
+    let again = MemoryDisk::from_image(&disk.image()).expect("image should be valid");
     assert_eq!(&again, disk);
     assert_eq!(raftstore::image::hash(&disk.image()), disk.hash());
     let mut keys = disk.rows().keys().map(raftstore::rows::tinykv_key);
@@ -143,12 +146,12 @@ fn disk_round_trips_through_image() {
 
 #[test]
 fn replicas_have_same_data_hash_at_same_index() {
-    let mut all = Loop::new(3);
-    some_work(&mut all);
-    all.run_ms(500);
+    let mut env = TestEnv::new(3);
+    run_workload(&mut env);
+    env.run_ms(500);
     let mut hashes = std::collections::BTreeMap::new();
     let mut compared = 0;
-    for (_, fact) in &all.facts {
+    for (_, fact) in &env.facts {
         if let FactBody::Applied { to, data_hash } = fact.body {
             let first = *hashes.entry(to).or_insert(data_hash);
             assert_eq!(first, data_hash, "at {to}");
@@ -161,13 +164,13 @@ fn replicas_have_same_data_hash_at_same_index() {
 #[test]
 fn same_inputs_produce_identical_outputs() {
     let run = || {
-        let mut all = Loop::new(3);
-        some_work(&mut all);
+        let mut env = TestEnv::new(3);
+        run_workload(&mut env);
         let hashes = [1, 2, 3].map(|n| {
-            let store = all.node(n).store.as_ref().expect("up");
+            let store = env.node(n).store.as_ref().expect("store is down");
             store.state_hash()
         });
-        (all.trace, hashes)
+        (env.trace, hashes)
     };
     let (one, other) = (run(), run());
     assert!(one.0.len() > 100);
@@ -176,9 +179,9 @@ fn same_inputs_produce_identical_outputs() {
 
 #[test]
 fn view_does_not_change_state() {
-    let mut all = Loop::new(3);
-    some_work(&mut all);
-    let store = all.node(1).store.as_ref().expect("up");
+    let mut env = TestEnv::new(3);
+    run_workload(&mut env);
+    let store = env.node(1).store.as_ref().expect("store is down");
     let (before, copy) = (store.state_hash(), store.clone());
     let _ = store.view();
     assert_eq!(store.state_hash(), before);
@@ -187,8 +190,8 @@ fn view_does_not_change_state() {
 
 #[test]
 fn single_peer_leads_after_first_write() {
-    let mut all = Loop::new(1);
-    all.settle();
-    assert_eq!(all.leader(), Some(1));
-    assert_eq!(all.ask(1, put("a", "1")).result, Ok(CommandResult::Put));
+    let mut env = TestEnv::new(1);
+    env.settle();
+    assert_eq!(env.leader(), Some(1));
+    assert_eq!(env.call(1, put("a", "1")).result, Ok(CommandResult::Put));
 }

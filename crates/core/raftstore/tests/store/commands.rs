@@ -9,41 +9,41 @@ use types::{
     time::StoreTime,
 };
 
-use crate::harness::{Loop, R1, get, pair, peer, put, raft_mut, region, request};
+use crate::harness::{R1, TestEnv, get, pair, peer, put, raft_mut, region, request};
 
-fn others(leader: u64) -> [u64; 2] {
+fn followers_of(leader: u64) -> [u64; 2] {
     let mut others = (1..=3).filter(|n| *n != leader);
-    [0; 2].map(|_| others.next().expect("two others"))
+    [0; 2].map(|_| others.next().expect("there should be two followers"))
 }
 
 #[test]
 fn follower_returns_leader_hint() {
-    let mut all = Loop::new(3);
-    let leader = all.elect();
-    all.run_ms(200);
-    let [follower, _] = others(leader);
+    let mut env = TestEnv::new(3);
+    let leader = env.elect();
+    env.run_ms(200);
+    let [follower, _] = followers_of(leader);
     let error = ReplyError::NotLeader {
         region: R1,
         leader: Some(peer(leader)),
     };
-    assert_eq!(all.ask(follower, put("a", "1")).result, Err(error.clone()));
-    assert_eq!(all.ask(follower, get("a")).result, Err(error));
+    assert_eq!(env.call(follower, put("a", "1")).result, Err(error.clone()));
+    assert_eq!(env.call(follower, get("a")).result, Err(error));
 }
 
 #[test]
 fn mismatched_request_is_rejected_immediately() {
-    let mut all = Loop::new(3);
-    let leader = all.elect();
-    let last = all.node(leader).view().last;
+    let mut env = TestEnv::new(3);
+    let leader = env.elect();
+    let last = env.node(leader).view().last;
     let mut elsewhere = request(900, get("a"));
     elsewhere.region = RegionId::new(7);
     let mut outdated = request(901, get("a"));
     outdated.epoch.version = 2;
-    all.deliver_all(
+    env.deliver_all(
         leader,
         vec![Input::Request(elsewhere), Input::Request(outdated)],
     );
-    let found: Vec<_> = all.replies.iter().map(|(_, reply)| &reply.result).collect();
+    let found: Vec<_> = env.replies.iter().map(|(_, reply)| &reply.result).collect();
     assert_eq!(
         found,
         [
@@ -55,95 +55,101 @@ fn mismatched_request_is_rejected_immediately() {
             })
         ]
     );
-    assert_eq!(all.node(leader).view().last, last);
+    assert_eq!(env.node(leader).view().last, last);
 }
 
 #[test]
 fn overwritten_command_gets_one_stale_reply() {
-    let mut all = Loop::new(3);
-    let old = all.elect();
-    all.run_ms(200);
-    all.cut.insert(StoreId::new(old));
-    let lost = all.submit(old, put("a", "lost"));
-    let also_lost = all.submit(old, get("a"));
-    all.settle();
-    all.run_ms(3_000);
-    let new = all.leader().expect("the others elect");
+    let mut env = TestEnv::new(3);
+    let old = env.elect();
+    env.run_ms(200);
+    env.isolated.insert(StoreId::new(old));
+    let lost = env.submit(old, put("a", "lost"));
+    let also_lost = env.submit(old, get("a"));
+    env.settle();
+    env.run_ms(3_000);
+    let new = env.leader().expect("the majority should elect a leader");
     assert_ne!(new, old);
-    all.ask(new, put("a", "kept"));
-    assert!(all.answers(lost).is_empty() && all.answers(also_lost).is_empty());
-    all.cut.clear();
-    all.run_ms(1_000);
-    let term = all.node(new).view().hard_state.term;
+    env.call(new, put("a", "kept"));
+    assert!(env.replies_to(lost).is_empty() && env.replies_to(also_lost).is_empty());
+    env.isolated.clear();
+    env.run_ms(1_000);
+    let term = env.node(new).view().hard_state.term;
     for id in [lost, also_lost] {
-        let answers = all.answers(id);
-        assert_eq!(answers.len(), 1);
-        assert_eq!(answers[0].result, Err(ReplyError::StaleCommand { term }));
+        let responses = env.replies_to(id);
+        assert_eq!(responses.len(), 1);
+        assert_eq!(responses[0].result, Err(ReplyError::StaleCommand { term }));
     }
-    assert_eq!(all.node(old).view().data, [pair("a", "kept")]);
+    assert_eq!(env.node(old).view().data, [pair("a", "kept")]);
 }
 
 #[test]
 fn old_leader_replies_when_successor_commits() {
-    let mut all = Loop::new(3);
-    let old = all.elect();
-    all.run_ms(200);
-    let [one, other] = others(old);
-    all.cut.insert(StoreId::new(other));
+    let mut env = TestEnv::new(3);
+    let old = env.elect();
+    env.run_ms(200);
+    let [one, other] = followers_of(old);
+    env.isolated.insert(StoreId::new(other));
     // The entry reaches one follower, whose acknowledgment never arrives.
-    all.node(one).disk_stalls = true;
-    let id = all.submit(old, put("a", "1"));
-    all.settle();
-    all.cut.insert(StoreId::new(old));
-    all.cut.remove(&StoreId::new(other));
-    all.node(one).disk_stalls = false;
-    all.run_ms(5_000);
-    assert_eq!(all.leader(), Some(one), "only it has the newest entry");
-    assert!(all.answers(id).is_empty());
-    all.cut.clear();
-    all.run_ms(1_000);
-    let answers = all.answers(id);
-    assert_eq!(answers.len(), 1);
-    assert_eq!(answers[0].result, Ok(CommandResult::Put));
+    env.node(one).disk_stalls = true;
+    let id = env.submit(old, put("a", "1"));
+    env.settle();
+    env.isolated.insert(StoreId::new(old));
+    env.isolated.remove(&StoreId::new(other));
+    env.node(one).disk_stalls = false;
+    env.run_ms(5_000);
+    assert_eq!(env.leader(), Some(one), "the longest log should win");
+    assert!(env.replies_to(id).is_empty());
+    env.isolated.clear();
+    env.run_ms(1_000);
+    let responses = env.replies_to(id);
+    assert_eq!(responses.len(), 1);
+    assert_eq!(responses[0].result, Ok(CommandResult::Put));
 }
 
 #[test]
 fn requests_get_one_reply_across_leader_changes() {
-    let mut all = Loop::new(3);
+    let mut env = TestEnv::new(3);
     let mut ids = Vec::new();
     for round in 0..12 {
-        let leader = all.elect();
+        let leader = env.elect();
         for n in 0..5 {
-            ids.push(all.submit(leader, put(&format!("k{n}"), &format!("{round}"))));
+            ids.push(env.submit(leader, put(&format!("k{n}"), &format!("{round}"))));
         }
-        all.cut.insert(StoreId::new(leader));
-        ids.push(all.submit(leader, get("k1")));
-        all.run_ms(2_000);
-        all.cut.clear();
-        all.run_ms(1_000);
+        env.isolated.insert(StoreId::new(leader));
+        ids.push(env.submit(leader, get("k1")));
+        env.run_ms(2_000);
+        env.isolated.clear();
+        env.run_ms(1_000);
     }
-    let leader = all.elect();
-    all.ask(leader, put("end", "1"));
-    all.run_ms(1_000);
+    let leader = env.elect();
+    env.call(leader, put("end", "1"));
+    env.run_ms(1_000);
     for id in ids {
-        assert_eq!(all.answers(id).len(), 1, "{id}");
+        assert_eq!(env.replies_to(id).len(), 1, "{id}");
     }
 }
 
 /// Returns an idle single-store cluster whose peer is the leader.
-fn alone() -> Loop {
-    let mut all = Loop::new(1);
-    all.settle();
-    all
+fn single_store_cluster() -> TestEnv {
+    let mut env = TestEnv::new(1);
+    env.settle();
+    env
 }
 
-fn flood(all: &mut Loop, count: u64, value: &str) -> Vec<Input> {
+fn fill_dirty_data(env: &mut TestEnv, count: u64, value: &str) -> Vec<Input> {
     let puts = (0..count).map(|n| put(&format!("k{n}"), value));
     let requests = puts.zip(1_000..).map(|(put, seq)| request(seq, put));
-    all.deliver_all(1, requests.map(Input::Request).collect());
-    let written = all.node(1).store.as_ref().expect("up").view().written;
+    env.deliver_all(1, requests.map(Input::Request).collect());
+    let written = env
+        .node(1)
+        .store
+        .as_ref()
+        .expect("store is down")
+        .view()
+        .written;
     // The entries are applied, and the next request arrives before the flush starts.
-    all.node(1).store_disk();
+    env.node(1).persist_write();
     let next = Input::Request(request(801, put("one more", "v")));
     let read = Input::Request(request(802, get("k0")));
     vec![Input::Durable(written), next, read]
@@ -157,40 +163,43 @@ fn writes_are_rejected_above_dirty_limit() {
         (2 * FLUSH_BYTES / (1 << 20), megabyte.as_str()),
     ];
     for (count, value) in floods {
-        let mut all = alone();
-        let inputs = flood(&mut all, count, value);
-        all.deliver_all(1, inputs);
+        let mut env = single_store_cluster();
+        let inputs = fill_dirty_data(&mut env, count, value);
+        env.deliver_all(1, inputs);
         let busy = ReplyError::ServerIsBusy {
             reason: BusyReason::DirtyData,
         };
-        let found = all.answers(request(801, get("")).id);
+        let found = env.replies_to(request(801, get("")).id);
         assert_eq!(found[0].result, Err(busy));
         assert!(
-            all.answers(request(802, get("")).id).is_empty(),
-            "reads go on"
+            env.replies_to(request(802, get("")).id).is_empty(),
+            "reads should not be rejected"
         );
-        all.settle();
-        assert_eq!(all.answers(request(802, get("")).id).len(), 1);
-        assert_eq!(all.ask(1, put("later", "v")).result, Ok(CommandResult::Put));
+        env.settle();
+        assert_eq!(env.replies_to(request(802, get("")).id).len(), 1);
+        assert_eq!(
+            env.call(1, put("later", "v")).result,
+            Ok(CommandResult::Put)
+        );
     }
 }
 
 #[test]
 fn writes_are_accepted_at_dirty_limit() {
-    let mut all = alone();
-    let inputs = flood(&mut all, 2 * FLUSH_KEYS, "v");
-    all.deliver_all(1, inputs);
-    all.settle();
-    let found = all.answers(request(801, get("")).id);
+    let mut env = single_store_cluster();
+    let inputs = fill_dirty_data(&mut env, 2 * FLUSH_KEYS, "v");
+    env.deliver_all(1, inputs);
+    env.settle();
+    let found = env.replies_to(request(801, get("")).id);
     assert_eq!(found[0].result, Ok(CommandResult::Put));
 }
 
 /// Returns a bootstrapped follower in a three-store cluster, for the test to send messages to.
-fn follower() -> (Loop, Store) {
-    let mut all = Loop::new(3);
-    all.settle();
-    let store = all.node(1).store.clone().expect("up");
-    (all, store)
+fn idle_follower() -> (TestEnv, Store) {
+    let mut env = TestEnv::new(3);
+    env.settle();
+    let store = env.node(1).store.clone().expect("store is down");
+    (env, store)
 }
 
 fn handle(store: &mut Store, input: Input) -> Output {
@@ -241,8 +250,8 @@ fn assert_refused(mut store: Store, input: &Input, refused: Refused) {
 
 #[test]
 fn rejected_inputs_are_counted_and_ignored() {
-    let (_, store) = follower();
-    let good = Loop::message(2, 1, 6, append((5, 5), vec![], 5));
+    let (_, store) = idle_follower();
+    let good = TestEnv::message(2, 1, 6, append((5, 5), vec![], 5));
     let change = |change: fn(&mut StoreMessage)| {
         let mut message = good.clone();
         change(&mut message);
@@ -250,7 +259,7 @@ fn rejected_inputs_are_counted_and_ignored() {
     };
     let with = |entry: Entry| {
         let body = append((5, 5), vec![entry], 5);
-        Input::Message(Loop::message(2, 1, 6, body))
+        Input::Message(TestEnv::message(2, 1, 6, body))
     };
     let campaign = AdminRequest {
         region: R1,
@@ -312,14 +321,14 @@ fn rejected_inputs_are_counted_and_ignored() {
 
 #[test]
 fn store_stops_if_committed_entry_is_overwritten() {
-    let mut all = Loop::new(3);
-    let leader = all.elect();
-    all.ask(leader, put("a", "1"));
-    all.run_ms(300);
-    let [follower, liar] = others(leader);
-    let mut store = all.node(follower).store.clone().expect("up");
+    let mut env = TestEnv::new(3);
+    let leader = env.elect();
+    env.call(leader, put("a", "1"));
+    env.run_ms(300);
+    let [follower, faulty] = followers_of(leader);
+    let mut store = env.node(follower).store.clone().expect("store is down");
     let bad = append((5, 5), vec![entry(6, 9, EntryKind::NoOp, b"")], 5);
-    let message = Loop::message(liar, follower, 9, bad);
+    let message = TestEnv::message(faulty, follower, 9, bad);
     let output = handle(&mut store, Input::Message(message.clone()));
     let stop = Stop::CommittedOverwritten {
         region: R1,

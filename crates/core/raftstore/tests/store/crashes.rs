@@ -11,17 +11,17 @@ use types::{
     store::{AdminCommand, AdminRequest, PeerMeta},
 };
 
-use crate::harness::{Loop, R1, R2, b, config, put, request};
+use crate::harness::{R1, R2, TestEnv, b, config, put, request};
 
 /// Returns a cluster whose region has a single peer. The other store is unreachable.
-fn alone(rules: Option<&'static str>) -> Loop {
-    let mut all = Loop::with(2, 1, config(1, 1, 1).options);
-    all.cut.insert(StoreId::new(2));
-    all.settle();
-    all.rules = rules.map(|name| (RuleRegistry::new(rules_with_bug), name));
-    all.restart(1);
-    all.elect_in(R1);
-    all
+fn single_peer_cluster(rules: Option<&'static str>) -> TestEnv {
+    let mut env = TestEnv::with_options(2, 1, config(1, 1, 1).options);
+    env.isolated.insert(StoreId::new(2));
+    env.settle();
+    env.rules = rules.map(|name| (RuleRegistry::new(rules_with_bug), name));
+    env.restart(1);
+    env.elect_in(R1);
+    env
 }
 
 /// An injected bug: barriers omit the applied index, so entries are reapplied after a restart, with
@@ -48,32 +48,32 @@ fn rules_with_bug(name: &str) -> Option<&'static Rules> {
     }
 }
 
-fn puts(write: &DiskWrite, wanted: fn(&RowKey) -> bool) -> bool {
-    let puts = |op: &RowOp| matches!(op, RowOp::Put(row) if wanted(&row.key));
+fn puts_row(write: &DiskWrite, is_match: fn(&RowKey) -> bool) -> bool {
+    let puts = |op: &RowOp| matches!(op, RowOp::Put(row) if is_match(&row.key));
     write.ops.iter().any(puts)
 }
 
-/// Runs until the store has an in-flight write with a row that matches `wanted`.
-fn reach(all: &mut Loop, wanted: fn(&RowKey) -> bool) {
-    all.node(1).disk_stalls = true;
+/// Runs until the store has an in-flight write with a row that matches `is_match`.
+fn run_until_write(env: &mut TestEnv, is_match: fn(&RowKey) -> bool) {
+    env.node(1).disk_stalls = true;
     for _ in 0..1_000 {
-        all.run_ms(1);
-        if all
+        env.run_ms(1);
+        if env
             .node(1)
-            .open_write()
-            .is_some_and(|write| puts(write, wanted))
+            .pending_write()
+            .is_some_and(|write| puts_row(write, is_match))
         {
-            all.node(1).disk_stalls = false;
+            env.node(1).disk_stalls = false;
             return;
         }
-        all.complete(1);
+        env.complete(1);
     }
-    panic!("no such write");
+    panic!("no matching write within 1 s");
 }
 
 /// Writes a value to the upper half and immediately splits the region. Both are applied before the
 /// value is flushed, so only its log entry is on disk.
-fn put_and_split(all: &mut Loop, value: &str) {
+fn put_and_split(env: &mut TestEnv, value: &str) {
     let command = AdminCommand::Split {
         key: b("m"),
         new_region: R2,
@@ -84,89 +84,89 @@ fn put_and_split(all: &mut Loop, value: &str) {
         command,
     };
     let put = request(77, put("x", value));
-    all.deliver_all(1, vec![Input::Request(put), Input::Admin(split)]);
+    env.deliver_all(1, vec![Input::Request(put), Input::Admin(split)]);
 }
 
 /// Reads the value from the new region after a crash right after that region's first write.
-fn child_after_a_crash(loses: fn(&RowOp) -> bool) -> Option<String> {
-    let mut all = alone(None);
-    put_and_split(&mut all, "v");
-    reach(&mut all, |key| *key == RowKey::RegionState { region: R2 });
-    all.node(1).loses = loses;
-    all.crash(1, true);
-    all.start(1);
-    all.read(R2, "x")
+fn read_child_after_crash(drops_op: fn(&RowOp) -> bool) -> Option<String> {
+    let mut env = single_peer_cluster(None);
+    put_and_split(&mut env, "v");
+    run_until_write(&mut env, |key| *key == RowKey::RegionState { region: R2 });
+    env.node(1).drops_op = drops_op;
+    env.crash(1, true);
+    env.start(1);
+    env.read(R2, "x")
 }
 
 #[test]
 fn split_region_is_persisted_with_its_data() {
-    assert_eq!(child_after_a_crash(|_| false).as_deref(), Some("v"));
+    assert_eq!(read_child_after_crash(|_| false).as_deref(), Some("v"));
     // Simulate a bug that writes the data separately.
     let is_data = |op: &RowOp| matches!(op, RowOp::Put(row) if row.key.table() == Table::Data);
-    assert_eq!(child_after_a_crash(is_data), None);
+    assert_eq!(read_child_after_crash(is_data), None);
 }
 
 /// Overwrites a value after the split and reads it back after two restarts.
-fn child_beside_its_parent(rules: Option<&'static str>) -> Option<String> {
-    let mut all = alone(rules);
-    put_and_split(&mut all, "old");
-    all.run_ms(500);
-    all.write(R2, "x", "new");
-    all.run_ms(500);
+fn read_child_after_restarts(rules: Option<&'static str>) -> Option<String> {
+    let mut env = single_peer_cluster(rules);
+    put_and_split(&mut env, "old");
+    env.run_ms(500);
+    env.write(R2, "x", "new");
+    env.run_ms(500);
     for _ in 0..2 {
-        all.restart(1);
-        all.run_ms(500);
+        env.restart(1);
+        env.run_ms(500);
     }
-    all.read(R2, "x")
+    env.read(R2, "x")
 }
 
 #[test]
 fn parent_replay_never_overwrites_child_data() {
-    assert_eq!(child_beside_its_parent(None).as_deref(), Some("new"));
-    let flawed = child_beside_its_parent(Some("replays commands"));
-    assert_eq!(flawed.as_deref(), Some("old"));
+    assert_eq!(read_child_after_restarts(None).as_deref(), Some("new"));
+    let buggy = read_child_after_restarts(Some("replays commands"));
+    assert_eq!(buggy.as_deref(), Some("old"));
 }
 
 /// Returns how much `conf_ver` increased after adding one peer and restarting the leader.
-fn changes_after_a_crash(rules: Option<&'static str>) -> u64 {
-    let mut all = alone(rules);
+fn conf_ver_delta_after_restart(rules: Option<&'static str>) -> u64 {
+    let mut env = single_peer_cluster(rules);
     let peer = PeerMeta {
         id: PeerId::new(7),
         store: StoreId::new(2),
     };
-    all.step(R1, OperatorStep::AddLearner { peer });
-    all.restart(1);
-    all.run_ms(500);
-    all.shape(1, R1).epoch.conf_ver - 1
+    env.step(R1, OperatorStep::AddLearner { peer });
+    env.restart(1);
+    env.run_ms(500);
+    env.region_on(1, R1).epoch.conf_ver - 1
 }
 
 #[test]
 fn conf_change_applies_once_across_restart() {
-    assert_eq!(changes_after_a_crash(None), 1);
-    assert_eq!(changes_after_a_crash(Some("replays changes")), 2);
+    assert_eq!(conf_ver_delta_after_restart(None), 1);
+    assert_eq!(conf_ver_delta_after_restart(Some("replays changes")), 2);
 }
 
 /// Crashes a store right after it writes its applied index, then tries to restart it.
-fn starts_after_a_flush(loses: fn(&RowOp) -> bool) -> Result<(), Stop> {
-    let mut all = alone(None);
-    all.run_ms(500);
-    all.node(1).loses = loses;
-    all.deliver(1, Input::Request(request(77, put("k", "v"))));
-    reach(&mut all, |key| *key == RowKey::ApplyState { region: R1 });
-    all.crash(1, true);
-    all.try_start(1)
+fn restart_after_flush(drops_op: fn(&RowOp) -> bool) -> Result<(), Stop> {
+    let mut env = single_peer_cluster(None);
+    env.run_ms(500);
+    env.node(1).drops_op = drops_op;
+    env.deliver(1, Input::Request(request(77, put("k", "v"))));
+    run_until_write(&mut env, |key| *key == RowKey::ApplyState { region: R1 });
+    env.crash(1, true);
+    env.try_start(1)
 }
 
 #[test]
 fn durable_applied_index_never_exceeds_last_index() {
-    assert_eq!(starts_after_a_flush(|_| false), Ok(()));
+    assert_eq!(restart_after_flush(|_| false), Ok(()));
     // Simulate a bug that writes the log separately.
     let is_log = |op: &RowOp| match op {
         RowOp::Put(row) => matches!(row.key.table(), Table::RaftLog | Table::RaftState),
         _ => false,
     };
-    let refused = starts_after_a_flush(is_log);
-    let words = refused.map_err(|stop| stop.to_string());
-    let is_it = |words: &String| words.contains("above last index");
-    assert!(words.as_ref().is_err_and(is_it), "{words:?}");
+    let refused = restart_after_flush(is_log);
+    let message = refused.map_err(|stop| stop.to_string());
+    let is_expected = |message: &String| message.contains("above last index");
+    assert!(message.as_ref().is_err_and(is_expected), "{message:?}");
 }

@@ -10,16 +10,16 @@ use types::{
     time::StoreTime,
 };
 
-use crate::harness::{Loop, R1, config, edit, put};
+use crate::harness::{R1, TestEnv, config, edit_row, put};
 
-pub(crate) fn healthy() -> Vec<(StoreId, DiskImage)> {
-    let mut all = Loop::new(3);
-    let leader = all.elect();
+pub(crate) fn healthy_disks() -> Vec<(StoreId, DiskImage)> {
+    let mut env = TestEnv::new(3);
+    let leader = env.elect();
     for n in 0..6 {
-        all.ask(leader, put(&format!("k{n}"), "v"));
+        env.call(leader, put(&format!("k{n}"), "v"));
     }
-    all.run_ms(500);
-    all.images()
+    env.run_ms(500);
+    env.images()
 }
 
 fn boot(image: &DiskImage) -> Result<Store, Stop> {
@@ -28,7 +28,7 @@ fn boot(image: &DiskImage) -> Result<Store, Stop> {
 }
 
 fn image() -> DiskImage {
-    healthy().swap_remove(0).1
+    healthy_disks().swap_remove(0).1
 }
 
 #[test]
@@ -48,15 +48,15 @@ fn boot_rejects_missing_non_data_row() {
     let image = image();
     for at in 0..image.rows.len() {
         let mut bad = image.clone();
-        let gone = bad.rows.remove(at);
-        let is_data = gone.key.table() == Table::Data;
-        assert_eq!(boot(&bad).is_ok(), is_data, "{:?}", gone.key);
+        let removed = bad.rows.remove(at);
+        let is_data = removed.key.table() == Table::Data;
+        assert_eq!(boot(&bad).is_ok(), is_data, "{:?}", removed.key);
     }
 }
 
 #[test]
 fn boot_rejects_foreign_disk() {
-    let mut images = healthy();
+    let mut images = healthy_disks();
     let foreign = Stop::ForeignDisk {
         found: StoreId::new(2),
         expected: StoreId::new(1),
@@ -67,7 +67,7 @@ fn boot_rejects_foreign_disk() {
 #[test]
 fn boot_rejects_newer_format() {
     let mut image = image();
-    edit(&mut image, &RowKey::StoreIdent, |content| {
+    edit_row(&mut image, &RowKey::StoreIdent, |content| {
         let Content::StoreIdent(ident) = content else {
             panic!("{content:?}");
         };
@@ -85,7 +85,7 @@ fn boot_rejects_newer_format() {
 fn boot_rejects_log_end_mismatch() {
     let mut image = image();
     let key = RowKey::RaftState { region: R1 };
-    edit(&mut image, &key, |content| {
+    edit_row(&mut image, &key, |content| {
         let Content::RaftState(state) = content else {
             panic!("{content:?}");
         };
@@ -101,7 +101,7 @@ fn boot_rejects_log_end_mismatch() {
 fn boot_rejects_applied_above_commit() {
     let mut image = image();
     let key = RowKey::RaftState { region: R1 };
-    edit(&mut image, &key, |content| {
+    edit_row(&mut image, &key, |content| {
         let Content::RaftState(state) = content else {
             panic!("{content:?}");
         };

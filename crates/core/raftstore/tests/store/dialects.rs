@@ -7,7 +7,7 @@ use types::{
     store::{AdminCommand, AdminRequest, ReadMode, ReplyError, Request},
 };
 
-use crate::harness::{Loop, R1, b, config, put, raft_mut, request};
+use crate::harness::{R1, TestEnv, b, config, put, raft_mut, request};
 
 const R2: RegionId = RegionId::new(2);
 
@@ -25,12 +25,12 @@ fn leader_without_no_op_serves_first_read() {
             read_mode,
             ..options()
         };
-        let mut all = Loop::with(3, 3, options);
-        all.write(R1, "a", "1");
-        let leader = all.elect_in(R1);
-        all.crash(leader, false);
-        all.run_ms(5_000);
-        assert_eq!(all.read(R1, "a").as_deref(), Some("1"), "{read_mode:?}");
+        let mut env = TestEnv::with_options(3, 3, options);
+        env.write(R1, "a", "1");
+        let leader = env.elect_in(R1);
+        env.crash(leader, false);
+        env.run_ms(5_000);
+        assert_eq!(env.read(R1, "a").as_deref(), Some("1"), "{read_mode:?}");
     }
 }
 
@@ -38,13 +38,13 @@ fn leader_without_no_op_serves_first_read() {
 /// appends no no-op to commit the split, and all clients already use the new epoch.
 #[test]
 fn newer_epoch_request_makes_leader_commit_split() {
-    let mut all = Loop::with(3, 3, options());
-    all.write(R1, "a", "1");
-    all.run_ms(300);
-    let leader = all.elect_in(R1);
+    let mut env = TestEnv::with_options(3, 3, options());
+    env.write(R1, "a", "1");
+    env.run_ms(300);
+    let leader = env.elect_in(R1);
     let (late, third) = (leader % 3 + 1, (leader + 1) % 3 + 1);
-    let before = all.node(late).view().hard_state.commit;
-    all.intercept = Some(Box::new(move |message| {
+    let before = env.node(late).view().hard_state.commit;
+    env.intercept = Some(Box::new(move |message| {
         if message.to.store != StoreId::new(late) {
             return true;
         }
@@ -60,33 +60,33 @@ fn newer_epoch_request_makes_leader_commit_split() {
             _ => true,
         }
     }));
-    all.split("m", &[11, 12, 13]);
-    all.crash(leader, false);
+    env.split("m", &[11, 12, 13]);
+    env.crash(leader, false);
     let campaign = AdminRequest {
         region: R1,
         command: AdminCommand::Campaign,
     };
     for _ in 0..20 {
-        all.deliver(late, Input::Admin(campaign.clone()));
-        all.run_ms(50);
-        if all.leader_of(R1) == Some(late) {
+        env.deliver(late, Input::Admin(campaign.clone()));
+        env.run_ms(50);
+        if env.leader_of(R1) == Some(late) {
             break;
         }
     }
-    assert_eq!(all.elect_in(R1), late);
-    let (known, old) = (all.shape(third, R1), all.shape(late, R1));
+    assert_eq!(env.elect_in(R1), late);
+    let (known, old) = (env.region_on(third, R1), env.region_on(late, R1));
     assert_eq!((known.end, old.end.clone()), (b("m"), b("")));
-    let asked = Request {
+    let write = Request {
         epoch: known.epoch,
         ..request(77, put("a", "2"))
     };
-    all.deliver(late, Input::Request(asked.clone()));
-    all.run_ms(300);
+    env.deliver(late, Input::Request(write.clone()));
+    env.run_ms(300);
     let refused = Err(ReplyError::EpochNotMatch { current: vec![old] });
-    assert_eq!(all.answers(asked.id)[0].result, refused);
-    assert_eq!(all.shape(late, R1).end, b("m"));
-    all.write(R1, "a", "2");
-    all.assert_consistent();
+    assert_eq!(env.replies_to(write.id)[0].result, refused);
+    assert_eq!(env.region_on(late, R1).end, b("m"));
+    env.write(R1, "a", "2");
+    env.assert_consistent();
 }
 
 /// A store misses a split and receives a post-split snapshot of the parent region. Neither the
@@ -98,18 +98,18 @@ fn heartbeat_append_creates_peer_after_missed_split() {
         max_raft_state_bytes: 300,
         ..options()
     };
-    let mut all = Loop::with(3, 3, options);
-    all.write(R1, "a", "1");
-    let away = all.elect_in(R1) % 3 + 1;
-    all.cut.insert(StoreId::new(away));
-    all.split("m", &[11, 12, 13]);
+    let mut env = TestEnv::with_options(3, 3, options);
+    env.write(R1, "a", "1");
+    let lagging = env.elect_in(R1) % 3 + 1;
+    env.isolated.insert(StoreId::new(lagging));
+    env.split("m", &[11, 12, 13]);
     for _ in 0..20 {
-        all.write(R1, "a", "a value of some bytes");
+        env.write(R1, "a", "a value of some bytes");
     }
-    all.write(R2, "z", "2");
-    all.cut.clear();
-    all.run_ms(5_000);
-    assert_eq!(all.keys(away, R1), ["a"]);
-    assert_eq!(all.keys(away, R2), ["z"]);
-    all.assert_consistent();
+    env.write(R2, "z", "2");
+    env.isolated.clear();
+    env.run_ms(5_000);
+    assert_eq!(env.keys(lagging, R1), ["a"]);
+    assert_eq!(env.keys(lagging, R2), ["z"]);
+    env.assert_consistent();
 }

@@ -1,7 +1,7 @@
 //! Runs stores in one loop with in-memory disks and a shared message queue. Every output is checked
 //! to ensure that no message is sent before the state that it depends on is durable.
 
-#![allow(dead_code, reason = "each test target needs its own part of it")]
+#![allow(dead_code, reason = "each test target uses only some helpers")]
 
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -27,6 +27,10 @@ use types::{
     time::StoreTime,
     view::{Fact, PeerView},
 };
+
+// The explicit path is needed because other test targets include this file with `#[path]`.
+#[path = "harness/regions.rs"]
+mod regions;
 
 pub(crate) const R1: RegionId = RegionId::new(1);
 /// The region that a split of R1 creates.
@@ -112,33 +116,33 @@ pub(crate) struct Node {
     pub(crate) disk: MemoryDisk,
     /// Every write that reached the disk.
     pub(crate) writes: Vec<DiskWrite>,
-    open: Option<Arc<DiskWrite>>,
+    in_flight: Option<Arc<DiskWrite>>,
     /// Whether the disk is stalled and completes no writes.
     pub(crate) disk_stalls: bool,
     /// Selects rows that a faulty disk drops from every write. By default, none are dropped.
-    pub(crate) loses: fn(&RowOp) -> bool,
+    pub(crate) drops_op: fn(&RowOp) -> bool,
     wake_at: StoreTime,
     incarnation: u64,
 }
 
 impl Node {
     pub(crate) fn view(&self) -> PeerView {
-        let view = self.store.as_ref().expect("the store is up").view();
-        view.peers.into_iter().next().expect("it holds the region")
+        let view = self.store.as_ref().expect("store should be up").view();
+        view.peers.into_iter().next().expect("store has no peer")
     }
 
     /// Persists the in-flight write without notifying the store.
-    pub(crate) fn store_disk(&mut self) {
-        if let Some(write) = self.open.take() {
+    pub(crate) fn persist_write(&mut self) {
+        if let Some(write) = self.in_flight.take() {
             let mut write = Arc::unwrap_or_clone(write);
-            write.ops.retain(|op| !(self.loses)(op));
+            write.ops.retain(|op| !(self.drops_op)(op));
             self.disk.apply(&write);
             self.writes.push(write);
         }
     }
 
-    pub(crate) fn open_write(&self) -> Option<&DiskWrite> {
-        self.open.as_deref()
+    pub(crate) fn pending_write(&self) -> Option<&DiskWrite> {
+        self.in_flight.as_deref()
     }
 
     pub(crate) const fn wake_at(&self) -> StoreTime {
@@ -165,7 +169,7 @@ impl Node {
 
     pub(crate) fn row(&self, key: RowKey) -> Option<Content> {
         let value = self.disk.rows().get(&key)?.clone();
-        Some(rows::decode(&Row { key, value }).expect("a sound row"))
+        Some(rows::decode(&Row { key, value }).expect("row should decode"))
     }
 
     /// The peer of a region, if there is one.
@@ -175,13 +179,13 @@ impl Node {
     }
 }
 
-pub(crate) struct Loop {
+pub(crate) struct TestEnv {
     pub(crate) nodes: Vec<Node>,
     queue: VecDeque<(StoreId, Input)>,
     pub(crate) now: u64,
     event: EventId,
     /// Stores that are partitioned from all others.
-    pub(crate) cut: BTreeSet<StoreId>,
+    pub(crate) isolated: BTreeSet<StoreId>,
     pub(crate) replies: Vec<(StoreId, Reply)>,
     pub(crate) facts: Vec<(StoreId, Fact)>,
     /// Every output, encoded as bytes.
@@ -247,16 +251,16 @@ impl CrashPoint {
     pub(crate) const ALL: [Self; 3] = [Self::BeforeWrite, Self::AfterWrite, Self::AfterMessages];
 }
 
-impl Loop {
+impl TestEnv {
     pub(crate) fn new(stores: u64) -> Self {
-        Self::with(stores, stores, config(1, 1, 1).options)
+        Self::with_options(stores, stores, config(1, 1, 1).options)
     }
 
-    pub(crate) fn with(stores: u64, replicas: u64, options: StoreOptions) -> Self {
+    pub(crate) fn with_options(stores: u64, replicas: u64, options: StoreOptions) -> Self {
         Self::with_observer(stores, replicas, options, None)
     }
 
-    /// Like [`Loop::with`], but also reports every event to `observer`.
+    /// Like [`TestEnv::with_options`], but also reports every event to `observer`.
     pub(crate) fn with_observer(
         stores: u64,
         replicas: u64,
@@ -268,18 +272,18 @@ impl Loop {
             store: None,
             disk: MemoryDisk::new(),
             writes: Vec::new(),
-            open: None,
+            in_flight: None,
             disk_stalls: false,
-            loses: |_| false,
+            drops_op: |_| false,
             wake_at: StoreTime::ZERO,
             incarnation: 0,
         };
-        let mut all = Self {
+        let mut env = Self {
             nodes: (1..=stores).map(node).collect(),
             queue: VecDeque::new(),
             now: 1,
             event: EventId { segment: 1, seq: 0 },
-            cut: BTreeSet::new(),
+            isolated: BTreeSet::new(),
             replies: Vec::new(),
             facts: Vec::new(),
             trace: Vec::new(),
@@ -295,9 +299,9 @@ impl Loop {
             intercept: None,
         };
         for n in 1..=stores {
-            all.start(n);
+            env.start(n);
         }
-        all
+        env
     }
 
     pub(crate) fn node(&mut self, n: u64) -> &mut Node {
@@ -310,7 +314,7 @@ impl Loop {
     }
 
     pub(crate) fn start(&mut self, n: u64) {
-        self.try_start(n).expect("a sound disk boots");
+        self.try_start(n).expect("store should boot");
     }
 
     /// Starts a store from its disk, returning the error if it fails to boot.
@@ -329,7 +333,7 @@ impl Loop {
         let mut output = Output::default();
         let store = Store::boot_with(&config, rule_registry, &image, now, event, &mut output)?;
         node.store = Some(store);
-        self.take(n, output);
+        self.handle_output(n, output);
         Ok(())
     }
 
@@ -342,7 +346,7 @@ impl Loop {
 
     /// Persists a store's in-flight write without notifying the store.
     fn write_to_disk(&mut self, n: u64) {
-        self.node(n).store_disk();
+        self.node(n).persist_write();
         if self.observer.is_some()
             && let Some(write) = self.node(n).writes.last().cloned()
         {
@@ -353,14 +357,14 @@ impl Loop {
     /// Crashes a store. Its in-flight write is persisted only if `keep_write` is set.
     pub(crate) fn crash(&mut self, n: u64, keep_write: bool) {
         let was_up = self.node(n).store.take().is_some();
-        if keep_write && self.node(n).open_write().is_some() {
+        if keep_write && self.node(n).pending_write().is_some() {
             self.write_to_disk(n);
         }
         if was_up {
             self.log_event(n, StoreEvent::Down);
         }
         let node = self.node(n);
-        node.open = None;
+        node.in_flight = None;
         let id = node.id;
         self.queue
             .retain(|(to, input)| *to != id || !matches!(input, Input::Durable(_)));
@@ -391,27 +395,27 @@ impl Loop {
         let mut output = Output::default();
         store.handle(&Envelope { now, inputs }, &mut output);
         assert_eq!(output.stop, None::<Stop>);
-        self.take(n, output);
+        self.handle_output(n, output);
     }
 
-    fn take(&mut self, n: u64, output: Output) {
+    fn handle_output(&mut self, n: u64, output: Output) {
         self.log_event(n, StoreEvent::Output(&output));
         self.check_output(n, &output);
         self.trace.push(types::codec::encode(&output));
         let node = self.node(n);
         let id = node.id;
-        node.wake_at = output.wake_at.expect("a store with a peer has a deadline");
+        node.wake_at = output.wake_at.expect("wake_at should be set");
         if let Some(write) = output.write {
-            assert!(node.open.is_none(), "a second write while one is open");
+            assert!(node.in_flight.is_none(), "two writes in flight");
             assert_eq!(write.cycle, node.disk.cycle().next());
-            node.open = Some(write);
+            node.in_flight = Some(write);
             self.queue.push_back((id, Input::Durable(Cycle::ZERO)));
         }
         for mut message in output.messages {
-            let lost = self.cut.contains(&id) || self.cut.contains(&message.to.store);
+            let lost = self.isolated.contains(&id) || self.isolated.contains(&message.to.store);
             let intercept = self.intercept.as_mut().filter(|_| !lost);
-            let is_kept = intercept.is_none_or(|intercept| intercept(&mut message));
-            if !lost && is_kept {
+            let is_allowed = intercept.is_none_or(|intercept| intercept(&mut message));
+            if !lost && is_allowed {
                 let to = message.to.store;
                 self.queue.push_back((to, Input::Message(message)));
             }
@@ -432,20 +436,20 @@ impl Loop {
             let PeerMessage::Raft(inner) = &message.body else {
                 continue;
             };
-            let refuses = matches!(
+            let is_rejection = matches!(
                 inner.body,
                 MessageBody::PreVoteResponse { granted: false, .. }
                     | MessageBody::RequestVoteResponse { granted: false, .. }
             );
             // A removed peer has no rows left and rejects every vote.
-            if refuses && node.peer(message.region).is_none() {
+            if is_rejection && node.peer(message.region).is_none() {
                 continue;
             }
             let disk = node.raft_state_of(message.region);
-            let disk = disk.expect("a peer sends nothing before it is on disk");
+            let disk = disk.expect("peer sent a message before its first write");
             let durable = disk.hard_state;
             let (term, to) = (inner.term, inner.to);
-            let is_kept = match &inner.body {
+            let is_allowed = match &inner.body {
                 MessageBody::RequestVote { last, .. } => {
                     durable.term == term
                         && durable.vote == Some(inner.from)
@@ -460,7 +464,10 @@ impl Loop {
                 // Heartbeats, appends and rejections do not depend on durable state.
                 _ => true,
             };
-            assert!(is_kept, "{message:?} with {disk:?} on the disk");
+            assert!(
+                is_allowed,
+                "{message:?} is not backed by durable state {disk:?}"
+            );
         }
         if let Some(store) = &node.store {
             assert!(store.is_range_map_consistent(), "S{n}");
@@ -472,7 +479,7 @@ impl Loop {
 
     /// Completes a store's in-flight write, or crashes the store if a crash is planned for it.
     pub(crate) fn complete(&mut self, n: u64) {
-        if self.node(n).open_write().is_some() {
+        if self.node(n).pending_write().is_some() {
             self.writes_done += 1;
             if let Some(plan) = self.crash.filter(|plan| plan.nth == self.writes_done) {
                 self.crash = None;
@@ -517,17 +524,17 @@ impl Loop {
         self.settle_until(|_| false);
     }
 
-    /// Like [`Loop::settle`], but stops as soon as `is_enough` returns `true`.
-    pub(crate) fn settle_until(&mut self, mut is_enough: impl FnMut(&mut Self) -> bool) {
+    /// Like [`TestEnv::settle`], but stops as soon as `is_done` returns `true`.
+    pub(crate) fn settle_until(&mut self, mut is_done: impl FnMut(&mut Self) -> bool) {
         let mut stalled = VecDeque::new();
-        while !is_enough(self)
+        while !is_done(self)
             && let Some((to, input)) = self.queue.pop_front()
         {
             let n = to.get();
             match input {
                 Input::Durable(_) if self.node(n).disk_stalls => stalled.push_back((to, input)),
                 Input::Durable(_) => self.complete(n),
-                _ if self.cut.contains(&to) => {}
+                _ if self.isolated.contains(&to) => {}
                 input => self.deliver(n, input),
             }
         }
@@ -580,18 +587,18 @@ impl Loop {
         id
     }
 
-    pub(crate) fn answers(&self, id: RequestId) -> Vec<&Reply> {
+    pub(crate) fn replies_to(&self, id: RequestId) -> Vec<&Reply> {
         let replies = self.replies.iter().map(|(_, reply)| reply);
         replies.filter(|reply| reply.id == id).collect()
     }
 
     /// Submits a command to a store, drains the queue, and returns the single reply.
-    pub(crate) fn ask(&mut self, n: u64, command: Command) -> Reply {
+    pub(crate) fn call(&mut self, n: u64, command: Command) -> Reply {
         let id = self.submit(n, command);
         self.settle();
-        let answers = self.answers(id);
-        assert_eq!(answers.len(), 1, "{answers:?}");
-        answers[0].clone()
+        let responses = self.replies_to(id);
+        assert_eq!(responses.len(), 1, "{responses:?}");
+        responses[0].clone()
     }
 
     pub(crate) fn images(&self) -> Vec<(StoreId, DiskImage)> {
@@ -602,7 +609,7 @@ impl Loop {
     /// The heartbeat with which the leader of R1 creates a peer.
     pub(crate) fn first_heartbeat(&mut self, to: PeerMeta) -> StoreMessage {
         let leader = self.elect_in(R1);
-        let region = self.shape(leader, R1);
+        let region = self.region_on(leader, R1);
         let body = MessageBody::Heartbeat {
             commit: LogIndex::ZERO,
             round: 0,
@@ -633,125 +640,9 @@ impl Loop {
     }
 }
 
-/// Helpers for clusters with several regions.
-impl Loop {
-    /// The store whose peer leads `region` in the highest term.
-    pub(crate) fn leader_of(&self, region: RegionId) -> Option<u64> {
-        let peers = self
-            .nodes
-            .iter()
-            .filter_map(|node| Some((node.id, node.peer(region)?)));
-        let leaders = peers.filter(|(_, view)| view.role == Role::Leader);
-        let newest = leaders.max_by_key(|(_, view)| view.hard_state.term);
-        newest.map(|(id, _)| id.get())
-    }
-
-    pub(crate) fn elect_in(&mut self, region: RegionId) -> u64 {
-        for _ in 0..200 {
-            if let Some(leader) = self.leader_of(region) {
-                return leader;
-            }
-            self.run_ms(100);
-        }
-        panic!("{region} has no leader");
-    }
-
-    pub(crate) fn admin(&mut self, region: RegionId, command: AdminCommand) {
-        let leader = self.elect_in(region);
-        let request = AdminRequest { region, command };
-        self.deliver(leader, Input::Admin(request));
-        self.run_ms(300);
-    }
-
-    pub(crate) fn step(&mut self, region: RegionId, step: OperatorStep) {
-        self.admin(region, AdminCommand::Step(step));
-    }
-
-    pub(crate) fn split(&mut self, key: &str, peers: &[u64]) {
-        self.admin(
-            R1,
-            AdminCommand::Split {
-                key: b(key),
-                new_region: R2,
-                new_peers: peers.iter().map(|id| PeerId::new(*id)).collect(),
-            },
-        );
-    }
-
-    pub(crate) fn shape(&mut self, n: u64, region: RegionId) -> Region {
-        self.node(n).peer(region).expect("it is there").region
-    }
-
-    /// Sends a command to a region's leader, using the current epoch.
-    pub(crate) fn ask_in(
-        &mut self,
-        region: RegionId,
-        command: Command,
-    ) -> Result<CommandResult, ReplyError> {
-        self.ask_session(region, command, None)
-    }
-
-    pub(crate) fn ask_session(
-        &mut self,
-        region: RegionId,
-        command: Command,
-        session: Option<(u64, u64)>,
-    ) -> Result<CommandResult, ReplyError> {
-        let leader = self.elect_in(region);
-        let epoch = self.shape(leader, region).epoch;
-        let seq = self.replies.len() as u64 + 1_000_000;
-        let client = ClientId::new(session.map_or(9, |(client, _)| client));
-        let id = RequestId { client, seq };
-        let request = Request {
-            id,
-            region,
-            epoch,
-            command,
-            session: session.map(|(_, seq)| seq),
-        };
-        self.deliver(leader, Input::Request(request));
-        self.run_ms(200);
-        let answers = self.answers(id);
-        assert_eq!(answers.len(), 1, "{answers:?}");
-        answers[0].result.clone()
-    }
-
-    pub(crate) fn write(&mut self, region: RegionId, key: &str, value: &str) {
-        let result = self.ask_in(region, put(key, value));
-        assert_eq!(result, Ok(CommandResult::Put), "{key}");
-    }
-
-    pub(crate) fn read(&mut self, region: RegionId, key: &str) -> Option<String> {
-        match self.ask_in(region, get(key)) {
-            Ok(CommandResult::Get { value }) => {
-                value.map(|value| String::from_utf8_lossy(&value).into_owned())
-            }
-            other => panic!("{key}: {other:?}"),
-        }
-    }
-
-    /// The keys that a store's peer of `region` holds in memory.
-    pub(crate) fn keys(&self, n: u64, region: RegionId) -> Vec<String> {
-        let node = &self.nodes[n as usize - 1];
-        let pairs = node.peer(region).map(|view| view.data).unwrap_or_default();
-        let keys = pairs.iter().map(|(_, key, _)| String::from_utf8_lossy(key));
-        keys.map(std::borrow::Cow::into_owned).collect()
-    }
-
-    pub(crate) fn assert_consistent(&self) {
-        let report = audit::check(&self.images());
-        assert!(report.is_clean(), "{:?}", report.findings);
-    }
-
-    pub(crate) fn restart(&mut self, n: u64) {
-        self.crash(n, false);
-        self.start(n);
-    }
-}
-
 /// Unwraps the Raft message in a store message.
 pub(crate) fn raft(message: &StoreMessage) -> &types::raft::Message {
-    message.body.raft().expect("a message of raft")
+    message.body.raft().expect("expected a Raft message")
 }
 
 /// Like `raft`, but returns a mutable reference.
@@ -763,17 +654,17 @@ pub(crate) fn raft_mut(message: &mut StoreMessage) -> &mut types::raft::Message 
 }
 
 /// Edits the row at `key` and recomputes its checksum.
-pub(crate) fn edit(image: &mut DiskImage, key: &RowKey, change: impl FnOnce(&mut Content)) {
+pub(crate) fn edit_row(image: &mut DiskImage, key: &RowKey, change: impl FnOnce(&mut Content)) {
     let row = image.rows.iter_mut().find(|row| row.key == *key);
-    let row = row.expect("the row is there");
-    let mut content = rows::decode(row).expect("a sound row");
+    let row = row.expect("row should exist");
+    let mut content = rows::decode(row).expect("row should decode");
     change(&mut content);
     *row = rows::encode(key.clone(), &content);
 }
 
 /// Edits the Raft state of the first region.
-pub(crate) fn raft_state(image: &mut DiskImage, change: impl FnOnce(&mut RaftState)) {
-    edit(
+pub(crate) fn edit_raft_state(image: &mut DiskImage, change: impl FnOnce(&mut RaftState)) {
+    edit_row(
         image,
         &RowKey::RaftState { region: R1 },
         |content| match content {
@@ -784,8 +675,8 @@ pub(crate) fn raft_state(image: &mut DiskImage, change: impl FnOnce(&mut RaftSta
 }
 
 /// Edits the apply state of the first region.
-pub(crate) fn apply_state(image: &mut DiskImage, change: impl FnOnce(&mut ApplyState)) {
-    edit(
+pub(crate) fn edit_apply_state(image: &mut DiskImage, change: impl FnOnce(&mut ApplyState)) {
+    edit_row(
         image,
         &RowKey::ApplyState { region: R1 },
         |content| match content {

@@ -10,7 +10,7 @@ use types::{
 
 use raftstore::{Refused, rows::PeerState};
 
-use crate::harness::{Loop, R1, b, config, peer, raft};
+use crate::harness::{R1, TestEnv, b, config, peer, raft};
 
 /// Long enough for every leaderless peer to run its stale peer check.
 const STALE_CHECK_MS: u64 = 15_000;
@@ -19,26 +19,26 @@ fn options() -> StoreOptions {
     config(1, 1, 1).options
 }
 
-fn on(id: u64, store: u64) -> PeerMeta {
+fn peer_at(id: u64, store: u64) -> PeerMeta {
     PeerMeta {
         id: PeerId::new(id),
         store: StoreId::new(store),
     }
 }
 
-fn removed(region: &Region, id: u64) -> Input {
+fn removal_notice(region: &Region, id: u64) -> Input {
     let (region, peer) = (region.clone(), PeerId::new(id));
     Input::FromScheduler(FromScheduler::Removed { region, peer })
 }
 
-impl Loop {
+impl TestEnv {
     /// The last `ValidatePeer` request that store `n` sent.
     fn last_validate_peer(&self, n: u64) -> Option<ToScheduler> {
-        let of_store = |(from, word): &&(StoreId, ToScheduler)| {
-            *from == StoreId::new(n) && matches!(word, ToScheduler::ValidatePeer { .. })
+        let is_from_store = |(from, message): &&(StoreId, ToScheduler)| {
+            *from == StoreId::new(n) && matches!(message, ToScheduler::ValidatePeer { .. })
         };
-        let last = self.to_scheduler.iter().rfind(of_store);
-        last.map(|(_, word)| word.clone())
+        let last = self.to_scheduler.iter().rfind(is_from_store);
+        last.map(|(_, message)| message.clone())
     }
 
     /// Replaces a member of the region with a peer on an empty store.
@@ -48,143 +48,171 @@ impl Loop {
         // A leader transfers leadership before it is removed, so retry the request.
         for _ in 0..20 {
             let leader = self.elect_in(R1);
-            if self.shape(leader, R1).peer(PeerId::new(old)).is_none() {
+            if self.region_on(leader, R1).peer(PeerId::new(old)).is_none() {
                 return;
             }
             self.step(R1, OperatorStep::RemovePeer { peer: peer(old) });
             self.run_ms(500);
         }
-        panic!("peer {old} stays");
+        panic!("peer {old} was not removed");
     }
 
-    fn refused_orders(&self, n: u64) -> u64 {
+    fn stale_notice_count(&self, n: u64) -> u64 {
         let store = self.nodes[n as usize - 1].store.as_ref();
-        let refused = store.expect("it is up").refused();
-        refused.get(&Refused::StaleOrder).copied().unwrap_or(0)
+        let refused = store.expect("store should be up").refused();
+        refused
+            .get(&Refused::StaleSchedulerMessage)
+            .copied()
+            .unwrap_or(0)
     }
 
     fn assert_tombstone(&mut self, n: u64) {
         assert!(self.node(n).peer(R1).is_none());
-        let row = self.node(n).region_state(R1).expect("a tombstone");
+        let row = self
+            .node(n)
+            .region_state(R1)
+            .expect("tombstone should exist");
         assert!(matches!(row.state, PeerState::Tombstone { .. }));
         assert_eq!(self.node(n).raft_state(), None);
         let rows = self.node(n).disk.rows().size();
-        assert_eq!(rows, 3, "ident, cycle and tombstone alone");
+        assert_eq!(
+            rows, 3,
+            "only the ident, cycle and tombstone rows should remain"
+        );
         self.assert_consistent();
     }
 }
 
 /// Partitions a follower, replaces the other two peers, and then removes the follower. Returns the
 /// cluster, the follower's store and the resulting region.
-fn left_alone() -> (Loop, u64, Region) {
-    let mut all = Loop::with(5, 3, options());
-    all.write(R1, "a", "1");
-    let leader = all.elect_in(R1);
-    let gone = if leader == 2 { 3 } else { 2 };
-    all.cut.insert(StoreId::new(gone));
-    let others: Vec<u64> = (1..=3).filter(|n| *n != gone).collect();
-    all.replace(others[0], on(7, 4));
-    all.replace(others[1], on(8, 5));
-    all.step(R1, OperatorStep::RemovePeer { peer: peer(gone) });
-    all.run_ms(500);
-    let leader = all.elect_in(R1);
-    let without = all.shape(leader, R1);
-    assert_eq!(without.peers, [on(7, 4), on(8, 5)]);
-    all.cut.clear();
-    all.run_ms(STALE_CHECK_MS);
-    (all, gone, without)
+fn cluster_with_orphaned_voter() -> (TestEnv, u64, Region) {
+    let mut env = TestEnv::with_options(5, 3, options());
+    env.write(R1, "a", "1");
+    let leader = env.elect_in(R1);
+    let removed_id = if leader == 2 { 3 } else { 2 };
+    env.isolated.insert(StoreId::new(removed_id));
+    let others: Vec<u64> = (1..=3).filter(|n| *n != removed_id).collect();
+    env.replace(others[0], peer_at(7, 4));
+    env.replace(others[1], peer_at(8, 5));
+    env.step(
+        R1,
+        OperatorStep::RemovePeer {
+            peer: peer(removed_id),
+        },
+    );
+    env.run_ms(500);
+    let leader = env.elect_in(R1);
+    let latest = env.region_on(leader, R1);
+    assert_eq!(latest.peers, [peer_at(7, 4), peer_at(8, 5)]);
+    env.isolated.clear();
+    env.run_ms(STALE_CHECK_MS);
+    (env, removed_id, latest)
 }
 
 #[test]
 fn orphaned_voter_is_destroyed_via_scheduler() {
-    let (mut all, gone, without) = left_alone();
-    let view = all.node(gone).peer(R1).expect("it does not know yet");
+    let (mut env, removed_id, latest) = cluster_with_orphaned_voter();
+    let view = env
+        .node(removed_id)
+        .peer(R1)
+        .expect("peer should still exist");
     let (region, epoch) = (R1, view.region.epoch);
-    let peer = peer(gone);
+    let peer = peer(removed_id);
     assert_eq!(
-        all.last_validate_peer(gone),
+        env.last_validate_peer(removed_id),
         Some(ToScheduler::ValidatePeer {
             region,
             epoch,
             peer
         })
     );
-    all.deliver(gone, removed(&without, gone));
-    all.run_ms(500);
-    all.assert_tombstone(gone);
-    all.restart(gone);
-    all.run_ms(2_000);
-    all.assert_tombstone(gone);
-    all.write(R1, "b", "2");
+    env.deliver(removed_id, removal_notice(&latest, removed_id));
+    env.run_ms(500);
+    env.assert_tombstone(removed_id);
+    env.restart(removed_id);
+    env.run_ms(2_000);
+    env.assert_tombstone(removed_id);
+    env.write(R1, "b", "2");
     // The same store may hold a later peer of the region.
-    all.step(R1, OperatorStep::AddPeer { peer: on(9, gone) });
-    all.run_ms(1_000);
-    assert_eq!(all.keys(gone, R1), ["a", "b"]);
-    all.assert_consistent();
+    env.step(
+        R1,
+        OperatorStep::AddPeer {
+            peer: peer_at(9, removed_id),
+        },
+    );
+    env.run_ms(1_000);
+    assert_eq!(env.keys(removed_id, R1), ["a", "b"]);
+    env.assert_consistent();
 }
 
 #[test]
 fn removal_notice_needs_newer_config_without_peer() {
-    let (mut all, gone, without) = left_alone();
-    let own = all.node(gone).peer(R1).expect("it is there").region;
-    let mut of_its_own_time = without.clone();
-    of_its_own_time.epoch.conf_ver = own.epoch.conf_ver;
-    of_its_own_time.epoch.version += 1;
-    let mut with_it = without.clone();
-    with_it.peers.push(peer(gone));
-    let mut other = without.clone();
+    let (mut env, removed_id, latest) = cluster_with_orphaned_voter();
+    let own = env
+        .node(removed_id)
+        .peer(R1)
+        .expect("peer should exist")
+        .region;
+    let mut same_conf_ver = latest.clone();
+    same_conf_ver.epoch.conf_ver = own.epoch.conf_ver;
+    same_conf_ver.epoch.version += 1;
+    let mut still_member = latest.clone();
+    still_member.peers.push(peer(removed_id));
+    let mut other = latest.clone();
     other.id = RegionId::new(9);
-    let words = [
-        removed(&of_its_own_time, gone),
-        removed(&with_it, gone),
-        removed(&without, 77),
-        removed(&other, gone),
+    let notices = [
+        removal_notice(&same_conf_ver, removed_id),
+        removal_notice(&still_member, removed_id),
+        removal_notice(&latest, 77),
+        removal_notice(&other, removed_id),
     ];
-    for (nth, word) in words.into_iter().enumerate() {
-        all.deliver(gone, word);
-        assert!(all.node(gone).peer(R1).is_some(), "word {nth}");
-        assert_eq!(all.refused_orders(gone), nth as u64 + 1);
+    for (nth, message) in notices.into_iter().enumerate() {
+        env.deliver(removed_id, message);
+        assert!(env.node(removed_id).peer(R1).is_some(), "notice {nth}");
+        assert_eq!(env.stale_notice_count(removed_id), nth as u64 + 1);
     }
-    all.deliver(gone, removed(&without, gone));
-    all.settle();
-    assert!(all.node(gone).peer(R1).is_none());
+    env.deliver(removed_id, removal_notice(&latest, removed_id));
+    env.settle();
+    assert!(env.node(removed_id).peer(R1).is_none());
 }
 
 #[test]
 fn removed_peer_votes_until_member_sees_commit() {
-    let mut all = Loop::with(4, 4, options());
-    all.write(R1, "a", "1");
-    let leader = all.elect_in(R1);
+    let mut env = TestEnv::with_options(4, 4, options());
+    env.write(R1, "a", "1");
+    let leader = env.elect_in(R1);
     let others: Vec<u64> = (1..=4).filter(|n| *n != leader).collect();
-    let (gone, cut_off) = (others[0], others[1]);
-    all.cut.insert(StoreId::new(cut_off));
+    let (removed_id, cut_off) = (others[0], others[1]);
+    env.isolated.insert(StoreId::new(cut_off));
     let request = AdminRequest {
         region: R1,
-        command: AdminCommand::Step(OperatorStep::RemovePeer { peer: peer(gone) }),
+        command: AdminCommand::Step(OperatorStep::RemovePeer {
+            peer: peer(removed_id),
+        }),
     };
-    let change = all.node(leader).view().last.index.next();
+    let change = env.node(leader).view().last.index.next();
     // Only the scheduler is notified that the change committed.
-    all.intercept = Some(Box::new(move |message| match raft(message).body {
+    env.intercept = Some(Box::new(move |message| match raft(message).body {
         MessageBody::Append { commit, .. } | MessageBody::Heartbeat { commit, .. } => {
             commit < change
         }
         _ => true,
     }));
-    all.deliver(leader, Input::Admin(request));
-    all.settle();
-    let without = all.shape(leader, R1);
-    assert_eq!(without.peers.len(), 3);
-    all.crash(leader, false);
-    all.intercept = None;
-    all.run_ms(STALE_CHECK_MS);
-    assert!(all.last_validate_peer(gone).is_some());
-    all.deliver(gone, removed(&without, gone));
-    all.run_ms(500);
-    all.cut.clear();
-    all.write(R1, "b", "2");
-    all.run_ms(STALE_CHECK_MS);
-    assert_eq!(all.shape(cut_off, R1).peers, without.peers);
-    all.assert_tombstone(gone);
+    env.deliver(leader, Input::Admin(request));
+    env.settle();
+    let latest = env.region_on(leader, R1);
+    assert_eq!(latest.peers.len(), 3);
+    env.crash(leader, false);
+    env.intercept = None;
+    env.run_ms(STALE_CHECK_MS);
+    assert!(env.last_validate_peer(removed_id).is_some());
+    env.deliver(removed_id, removal_notice(&latest, removed_id));
+    env.run_ms(500);
+    env.isolated.clear();
+    env.write(R1, "b", "2");
+    env.run_ms(STALE_CHECK_MS);
+    assert_eq!(env.region_on(cut_off, R1).peers, latest.peers);
+    env.assert_tombstone(removed_id);
 }
 
 #[test]
@@ -194,87 +222,114 @@ fn peer_with_leader_ignores_removal_notice() {
         dialect: Preset::Etcd.dialect(),
         ..options()
     };
-    let mut all = Loop::with(4, 3, options);
-    all.write(R1, "a", "1");
-    all.step(R1, OperatorStep::AddLearner { peer: on(7, 4) });
-    all.to_scheduler.clear();
-    all.run_ms(STALE_CHECK_MS);
-    let leader = all.elect_in(R1);
-    let mut without = all.shape(leader, R1);
-    without.epoch.conf_ver += 1;
-    without.peers = vec![peer(leader)];
+    let mut env = TestEnv::with_options(4, 3, options);
+    env.write(R1, "a", "1");
+    env.step(
+        R1,
+        OperatorStep::AddLearner {
+            peer: peer_at(7, 4),
+        },
+    );
+    env.to_scheduler.clear();
+    env.run_ms(STALE_CHECK_MS);
+    let leader = env.elect_in(R1);
+    let mut latest = env.region_on(leader, R1);
+    latest.epoch.conf_ver += 1;
+    latest.peers = vec![peer(leader)];
     for n in (1..=4).filter(|n| *n != leader) {
-        assert_eq!(all.last_validate_peer(n), None);
+        assert_eq!(env.last_validate_peer(n), None);
         let id = if n == 4 { 7 } else { n };
-        all.deliver(n, removed(&without, id));
-        assert!(all.node(n).peer(R1).is_some());
+        env.deliver(n, removal_notice(&latest, id));
+        assert!(env.node(n).peer(R1).is_some());
     }
     // A peer that reconnects to its leader before the scheduler responds is not removed either.
     let late = if leader == 2 { 3 } else { 2 };
-    all.cut.insert(StoreId::new(late));
-    all.run_ms(STALE_CHECK_MS);
-    assert!(all.last_validate_peer(late).is_some());
-    all.cut.clear();
-    all.run_ms(STALE_CHECK_MS);
-    all.deliver(late, removed(&without, late));
-    assert!(all.node(late).peer(R1).is_some());
-    all.write(R1, "b", "2");
-    all.assert_consistent();
+    env.isolated.insert(StoreId::new(late));
+    env.run_ms(STALE_CHECK_MS);
+    assert!(env.last_validate_peer(late).is_some());
+    env.isolated.clear();
+    env.run_ms(STALE_CHECK_MS);
+    env.deliver(late, removal_notice(&latest, late));
+    assert!(env.node(late).peer(R1).is_some());
+    env.write(R1, "b", "2");
+    env.assert_consistent();
 }
 
 #[test]
 fn isolated_learner_is_destroyed_via_scheduler() {
-    let mut all = Loop::with(4, 3, options());
-    all.write(R1, "a", "1");
-    all.step(R1, OperatorStep::AddLearner { peer: on(7, 4) });
-    all.run_ms(1_000);
-    all.cut.insert(StoreId::new(4));
-    all.step(R1, OperatorStep::RemovePeer { peer: on(7, 4) });
-    all.run_ms(STALE_CHECK_MS);
-    assert!(all.last_validate_peer(4).is_some());
-    let leader = all.elect_in(R1);
-    let without = all.shape(leader, R1);
-    all.cut.clear();
-    all.deliver(4, removed(&without, 7));
-    all.run_ms(500);
-    all.assert_tombstone(4);
+    let mut env = TestEnv::with_options(4, 3, options());
+    env.write(R1, "a", "1");
+    env.step(
+        R1,
+        OperatorStep::AddLearner {
+            peer: peer_at(7, 4),
+        },
+    );
+    env.run_ms(1_000);
+    env.isolated.insert(StoreId::new(4));
+    env.step(
+        R1,
+        OperatorStep::RemovePeer {
+            peer: peer_at(7, 4),
+        },
+    );
+    env.run_ms(STALE_CHECK_MS);
+    assert!(env.last_validate_peer(4).is_some());
+    let leader = env.elect_in(R1);
+    let latest = env.region_on(leader, R1);
+    env.isolated.clear();
+    env.deliver(4, removal_notice(&latest, 7));
+    env.run_ms(500);
+    env.assert_tombstone(4);
 }
 
 #[test]
 fn removed_leader_is_destroyed_via_scheduler() {
-    let mut all = Loop::with(4, 3, options());
-    all.write(R1, "a", "1");
-    let gone = all.elect_in(R1);
-    all.cut.insert(StoreId::new(gone));
-    all.run_ms(3_000);
-    all.step(R1, OperatorStep::RemovePeer { peer: peer(gone) });
-    all.run_ms(STALE_CHECK_MS);
-    let old = all.node(gone).peer(R1).expect("it does not know yet");
-    assert_eq!(old.role, Role::Leader, "it need not hear its followers");
-    let leader = all.elect_in(R1);
-    let without = all.shape(leader, R1);
-    all.cut.clear();
-    all.deliver(gone, removed(&without, gone));
-    all.settle();
-    all.assert_tombstone(gone);
+    let mut env = TestEnv::with_options(4, 3, options());
+    env.write(R1, "a", "1");
+    let removed_id = env.elect_in(R1);
+    env.isolated.insert(StoreId::new(removed_id));
+    env.run_ms(3_000);
+    env.step(
+        R1,
+        OperatorStep::RemovePeer {
+            peer: peer(removed_id),
+        },
+    );
+    env.run_ms(STALE_CHECK_MS);
+    let old = env
+        .node(removed_id)
+        .peer(R1)
+        .expect("peer should still exist");
+    assert_eq!(
+        old.role,
+        Role::Leader,
+        "isolated leader should not step down"
+    );
+    let leader = env.elect_in(R1);
+    let latest = env.region_on(leader, R1);
+    env.isolated.clear();
+    env.deliver(removed_id, removal_notice(&latest, removed_id));
+    env.settle();
+    env.assert_tombstone(removed_id);
 }
 
 #[test]
 fn uninitialized_peer_ignores_older_membership() {
-    let mut all = Loop::with(4, 3, options());
-    all.write(R1, "a", "1");
-    let leader = all.elect_in(R1);
-    let before = all.shape(leader, R1);
-    let heartbeat = all.first_heartbeat(on(9, 4));
-    all.deliver(4, Input::Message(heartbeat));
-    all.run_ms(500);
-    all.deliver(4, removed(&before, 9));
-    assert!(all.node(4).peer(R1).is_some());
-    assert_eq!(all.last_validate_peer(4), None);
-    assert_eq!(all.refused_orders(4), 1);
+    let mut env = TestEnv::with_options(4, 3, options());
+    env.write(R1, "a", "1");
+    let leader = env.elect_in(R1);
+    let before = env.region_on(leader, R1);
+    let heartbeat = env.first_heartbeat(peer_at(9, 4));
+    env.deliver(4, Input::Message(heartbeat));
+    env.run_ms(500);
+    env.deliver(4, removal_notice(&before, 9));
+    assert!(env.node(4).peer(R1).is_some());
+    assert_eq!(env.last_validate_peer(4), None);
+    assert_eq!(env.stale_notice_count(4), 1);
 }
 
-fn said(
+fn raft_message(
     from: PeerMeta,
     to: PeerMeta,
     epoch: RegionEpoch,
@@ -296,7 +351,7 @@ fn said(
     }
 }
 
-fn asks_for_a_vote() -> MessageBody {
+fn pre_vote() -> MessageBody {
     let position = LogPosition::default();
     MessageBody::PreVote {
         last: position,
@@ -306,47 +361,48 @@ fn asks_for_a_vote() -> MessageBody {
 
 #[test]
 fn store_with_unknown_members_sends_no_tombstone() {
-    let mut all = Loop::with(6, 4, options());
-    all.write(R1, "a", "1");
-    let leader = all.elect_in(R1);
+    let mut env = TestEnv::with_options(6, 4, options());
+    env.write(R1, "a", "1");
+    let leader = env.elect_in(R1);
     let others: Vec<u64> = (1..=4).filter(|n| *n != leader).collect();
-    let (member, old, empty) = (peer(others[0]), peer(others[1]), on(9, 6));
-    let newest = on(7, 5);
-    all.cut.insert(old.store);
-    all.step(R1, OperatorStep::AddPeer { peer: newest });
-    all.run_ms(1_000);
-    all.cut.clear();
-    let now = all.shape(leader, R1).epoch;
+    let (member, old, empty) = (peer(others[0]), peer(others[1]), peer_at(9, 6));
+    let newest = peer_at(7, 5);
+    env.isolated.insert(old.store);
+    env.step(R1, OperatorStep::AddPeer { peer: newest });
+    env.run_ms(1_000);
+    env.isolated.clear();
+    let now = env.region_on(leader, R1).epoch;
     let later = |by| RegionEpoch {
         conf_ver: now.conf_ver + by,
         ..now
     };
-    let term = all.node(leader).view().hard_state.term.get();
+    let term = env.node(leader).view().hard_state.term.get();
     let heartbeat = MessageBody::Heartbeat {
         commit: LogIndex::ZERO,
         round: 0,
     };
     // An uninitialized peer receives a tombstone message.
-    let mut word = said(peer(leader), empty, later(1), term, heartbeat);
-    word.range = Some((b(""), b("")));
-    all.deliver(6, Input::Message(word.clone()));
-    assert!(all.node(6).peer(R1).is_some());
+    let mut message = raft_message(peer(leader), empty, later(1), term, heartbeat);
+    message.range = Some((b(""), b("")));
+    env.deliver(6, Input::Message(message.clone()));
+    assert!(env.node(6).peer(R1).is_some());
     let committed = LogPosition::default();
-    (word.epoch, word.range, word.body) = (later(2), None, PeerMessage::Tombstone { committed });
-    all.deliver(6, Input::Message(word));
+    (message.epoch, message.range, message.body) =
+        (later(2), None, PeerMessage::Tombstone { committed });
+    env.deliver(6, Input::Message(message));
     // A peer has a stale membership, and its store receives a message for a newer peer.
-    let newer = on(10, old.store.get());
-    let word = said(peer(leader), newer, later(3), term, MessageBody::TimeoutNow);
-    all.deliver(old.store.get(), Input::Message(word));
+    let newer = peer_at(10, old.store.get());
+    let message = raft_message(peer(leader), newer, later(3), term, MessageBody::TimeoutNow);
+    env.deliver(old.store.get(), Input::Message(message));
 
     for to in [empty, old] {
-        assert!(all.node(to.store.get()).peer(R1).is_none());
-        for asker in [member, newest] {
-            let question = said(asker, to, now, term + 1, asks_for_a_vote());
-            all.deliver(to.store.get(), Input::Message(question));
-            all.settle();
-            let there = all.node(asker.store.get()).peer(R1);
-            assert!(there.is_some(), "{to:?} told {asker:?}");
+        assert!(env.node(to.store.get()).peer(R1).is_none());
+        for candidate in [member, newest] {
+            let request = raft_message(candidate, to, now, term + 1, pre_vote());
+            env.deliver(to.store.get(), Input::Message(request));
+            env.settle();
+            let view = env.node(candidate.store.get()).peer(R1);
+            assert!(view.is_some(), "{to:?} sent a tombstone to {candidate:?}");
         }
     }
 }
@@ -356,36 +412,38 @@ fn last_peer_gets_commit_index_from_removed_peer() {
     // The TinyKV dialect requests votes, and the etcd dialect requests pre-votes.
     for preset in [Preset::TinyKv, Preset::Etcd] {
         let dialect = preset.dialect();
-        learns_of_its_last_change(StoreOptions {
+        assert_last_peer_recovers(StoreOptions {
             dialect,
             ..options()
         });
     }
 }
 
-fn learns_of_its_last_change(options: StoreOptions) {
-    let mut all = Loop::with(2, 2, options);
-    all.write(R1, "a", "1");
-    let leader = all.elect_in(R1);
-    let gone = 3 - leader;
-    let step = OperatorStep::RemovePeer { peer: peer(gone) };
+fn assert_last_peer_recovers(options: StoreOptions) {
+    let mut env = TestEnv::with_options(2, 2, options);
+    env.write(R1, "a", "1");
+    let leader = env.elect_in(R1);
+    let removed_id = 3 - leader;
+    let step = OperatorStep::RemovePeer {
+        peer: peer(removed_id),
+    };
     let command = AdminCommand::Step(step);
     let request = AdminRequest {
         region: R1,
         command,
     };
-    all.deliver(leader, Input::Admin(request));
-    all.settle_until(|all| all.shape(leader, R1).peers.len() == 1);
+    env.deliver(leader, Input::Admin(request));
+    env.settle_until(|env| env.region_on(leader, R1).peers.len() == 1);
     // The leader crashes before persisting the change, but after the other peer has applied it.
-    all.node(leader).disk_stalls = true;
-    all.settle();
-    assert!(all.node(gone).peer(R1).is_none());
-    all.crash(leader, false);
-    all.node(leader).disk_stalls = false;
-    all.start(leader);
-    assert_eq!(all.shape(leader, R1).peers.len(), 2);
-    all.write(R1, "b", "2");
-    assert_eq!(all.shape(leader, R1).peers, [peer(leader)]);
-    assert_eq!(all.keys(leader, R1), ["a", "b"]);
-    all.assert_consistent();
+    env.node(leader).disk_stalls = true;
+    env.settle();
+    assert!(env.node(removed_id).peer(R1).is_none());
+    env.crash(leader, false);
+    env.node(leader).disk_stalls = false;
+    env.start(leader);
+    assert_eq!(env.region_on(leader, R1).peers.len(), 2);
+    env.write(R1, "b", "2");
+    assert_eq!(env.region_on(leader, R1).peers, [peer(leader)]);
+    assert_eq!(env.keys(leader, R1), ["a", "b"]);
+    env.assert_consistent();
 }

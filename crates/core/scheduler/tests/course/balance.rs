@@ -24,7 +24,7 @@ use crate::{
 };
 
 /// A cluster whose store sizes are set by the test, as in the course's mock cluster.
-struct Mock {
+struct MockCluster {
     variant: Variant,
     cluster: Cluster,
     options: SchedulerOptions,
@@ -33,7 +33,7 @@ struct Mock {
 
 const NOW: StoreTime = StoreTime::new(10_000_000_000);
 
-impl Mock {
+impl MockCluster {
     fn new(variant: Variant, max_replicas: u64, sizes: &[u64]) -> Self {
         let mut mock = Self {
             variant,
@@ -64,13 +64,18 @@ impl Mock {
     }
 
     fn change_store(&mut self, id: u64, change: impl Fn(&mut StoreInfo)) {
-        let mut info = self.cluster.stores().get(store(id)).expect("known").clone();
+        let mut info = self
+            .cluster
+            .stores()
+            .get(store(id))
+            .expect("store should exist")
+            .clone();
         change(&mut info);
         self.cluster.stores_mut().put(info);
     }
 
     fn set_down(&mut self, id: u64) {
-        self.change_store(id, |it| it.heard_at = StoreTime::ZERO);
+        self.change_store(id, |it| it.last_seen_at = StoreTime::ZERO);
     }
 
     /// Adds a 10-byte region on the given stores, led by the first. Its heartbeat overwrites the
@@ -88,9 +93,9 @@ impl Mock {
                 .collect(),
             ..RegionInfo::without_heartbeat(region(id, (&range.0, &range.1), epoch(1, 1), &peers))
         };
-        let kept: Vec<StoreInfo> = self.cluster.stores().iter().cloned().collect();
+        let saved: Vec<StoreInfo> = self.cluster.stores().iter().cloned().collect();
         assert_eq!(self.variant.report(&mut self.cluster, &info), Ok(()));
-        for known in kept {
+        for known in saved {
             self.cluster.stores_mut().put(known);
         }
     }
@@ -98,7 +103,7 @@ impl Mock {
     /// Runs the region balancer and checks its steps. Returns the region, the source store and the
     /// target store. The result must not depend on the RNG seed.
     fn schedule(&self) -> Option<(u64, u64, u64)> {
-        let look = PlanContext {
+        let ctx = PlanContext {
             cluster: &self.cluster,
             options: &self.options,
             now: NOW,
@@ -106,15 +111,15 @@ impl Mock {
         let operators = Operators::default();
         let plan = |seed| {
             let mut rng = Rng::new(seed);
-            balance_region::plan(&look, self.variant.rules, &operators, &mut rng)
+            balance_region::plan(&ctx, self.variant.rules, &operators, &mut rng)
         };
         let planned = plan(0);
         assert!((1..20).all(|seed| plan(seed) == planned));
         let planned = planned?;
         let info = self.cluster.map().get(planned.region)?;
         let new = PeerId::new(9_999);
-        let steps = steps::move_peer(&look, info, planned.from, planned.to, new);
-        let steps = steps.expect("the move can be made");
+        let steps = steps::move_peer(&ctx, info, planned.from, planned.to, new);
+        let steps = steps.expect("move should be valid");
         let added = PeerMeta {
             id: new,
             store: planned.to,
@@ -122,7 +127,7 @@ impl Mock {
         let removed = info
             .region
             .peer_on(planned.from)
-            .expect("it has a replica there");
+            .expect("source store should have a replica");
         assert_eq!(steps.first(), Some(&OperatorStep::AddPeer { peer: added }));
         assert_eq!(
             steps.last(),
@@ -134,14 +139,14 @@ impl Mock {
                 assert_eq!(info.leader, Some(removed));
                 assert_ne!(*to, removed);
             }
-            other => panic!("steps in between: {other:?}"),
+            other => panic!("unexpected intermediate steps: {other:?}"),
         }
         Some((planned.region.get(), planned.from.get(), planned.to.get()))
     }
 }
 
 pub(crate) fn replicas1(variant: Variant) {
-    let mut mock = Mock::new(variant, 1, &[60, 80, 80, 160]);
+    let mut mock = MockCluster::new(variant, 1, &[60, 80, 80, 160]);
     mock.put_region(1, &[4], None);
     assert_eq!(mock.schedule(), Some((1, 4, 1)));
     // An offline store receives no replicas.
@@ -156,7 +161,7 @@ pub(crate) fn replicas1(variant: Variant) {
 }
 
 pub(crate) fn replicas3(variant: Variant) {
-    let mut mock = Mock::new(variant, 3, &[160, 150, 140]);
+    let mut mock = MockCluster::new(variant, 3, &[160, 150, 140]);
     mock.put_region(1, &[1, 2, 3], None);
     assert_eq!(mock.schedule(), None);
     mock.set_store(4, 20);
@@ -174,7 +179,7 @@ pub(crate) fn replicas3(variant: Variant) {
 }
 
 pub(crate) fn replicas5(variant: Variant) {
-    let mut mock = Mock::new(variant, 5, &[40, 50, 60, 70, 280]);
+    let mut mock = MockCluster::new(variant, 5, &[40, 50, 60, 70, 280]);
     mock.put_region(1, &[1, 2, 3, 4, 5], None);
     mock.set_store(6, 10);
     assert_eq!(mock.schedule(), Some((1, 5, 6)));
@@ -190,7 +195,7 @@ pub(crate) fn replicas5(variant: Variant) {
 }
 
 pub(crate) fn replace_pending_region(variant: Variant) {
-    let mut mock = Mock::new(variant, 3, &[160, 70, 150, 100]);
+    let mut mock = MockCluster::new(variant, 3, &[160, 70, 150, 100]);
     mock.put_region(1, &[1, 2, 3], None);
     mock.put_region(2, &[2, 1, 3], None);
     mock.put_region(3, &[2, 1, 3], Some(1));

@@ -14,13 +14,15 @@ use types::{
 };
 
 use crate::{
-    support::{Rig, config, epoch, heartbeat, only_step, options, peer, region, says, store},
+    support::{
+        Harness, config, epoch, heartbeat, heartbeat_input, only_step, options, peer, region, store,
+    },
     variant::Variant,
 };
 
 /// Three regions with three peers each. Each region is led by a different store.
 fn three_regions() -> Vec<RegionInfo> {
-    let of = |i: u64| {
+    let build = |i: u64| {
         let peers: Vec<PeerMeta> = (0..3)
             .map(|j| peer(i * 3 + j + 1, (i + j) % 3 + 1))
             .collect();
@@ -30,7 +32,7 @@ fn three_regions() -> Vec<RegionInfo> {
             ..RegionInfo::without_heartbeat(region(i + 1, (&start, &end), epoch(2, 2), &peers))
         }
     };
-    (0..3).map(of).collect()
+    (0..3).map(build).collect()
 }
 
 /// The expected statistics of a store, computed naively.
@@ -43,10 +45,10 @@ struct StoreTotals {
 }
 
 fn count_by_store(regions: &[RegionInfo]) -> BTreeMap<StoreId, StoreTotals> {
-    let mut count_by_store: BTreeMap<StoreId, StoreTotals> = BTreeMap::new();
+    let mut totals: BTreeMap<StoreId, StoreTotals> = BTreeMap::new();
     for info in regions {
         for peer in &info.region.peers {
-            let counts = count_by_store.entry(peer.store).or_default();
+            let counts = totals.entry(peer.store).or_default();
             let size = info.approximate_size.max(1);
             counts.status.regions += 1;
             counts.status.region_size += size;
@@ -63,21 +65,21 @@ fn count_by_store(regions: &[RegionInfo]) -> BTreeMap<StoreId, StoreTotals> {
             }
         }
     }
-    count_by_store
+    totals
 }
 
 /// Checks that the cluster contains exactly these regions and that all store statistics match.
-fn check(cluster: &Cluster, regions: &[RegionInfo]) {
+fn assert_cluster_matches(cluster: &Cluster, regions: &[RegionInfo]) {
     assert_eq!(cluster.map().len(), regions.len());
     for info in regions {
         assert_eq!(cluster.map().get(info.id()), Some(info));
         assert_eq!(cluster.map().find(&info.region.start), Some(info));
     }
-    let mut count_by_store = count_by_store(regions);
+    let mut totals = count_by_store(regions);
     for known in cluster.stores().iter() {
-        let expected = count_by_store.remove(&known.id).unwrap_or_default();
-        let of_store = cluster.map().on(known.id);
-        let found = of_store.map_or_else(StoreTotals::default, |it| StoreTotals {
+        let expected = totals.remove(&known.id).unwrap_or_default();
+        let store_regions = cluster.map().regions_on(known.id);
+        let found = store_regions.map_or_else(StoreTotals::default, |it| StoreTotals {
             leaders: it.leaders().collect(),
             followers: it.followers().collect(),
             pending: it.pending().collect(),
@@ -86,25 +88,25 @@ fn check(cluster: &Cluster, regions: &[RegionInfo]) {
         assert_eq!(found, expected, "{}", known.id);
         assert_eq!(known.status, cluster.map().status_of(known.id));
     }
-    assert!(
-        count_by_store.is_empty(),
-        "unknown stores: {count_by_store:?}"
-    );
+    assert!(totals.is_empty(), "unknown stores: {totals:?}");
 }
 
 /// Returns a cluster that has received a heartbeat from each of the three regions.
-fn reported(variant: Variant) -> (Cluster, Vec<RegionInfo>) {
+fn cluster_with_regions(variant: Variant) -> (Cluster, Vec<RegionInfo>) {
     let (mut cluster, regions) = (Cluster::default(), three_regions());
     for count in 1..=regions.len() {
         assert_eq!(variant.report(&mut cluster, &regions[count - 1]), Ok(()));
-        check(&cluster, &regions[..count]);
+        assert_cluster_matches(&cluster, &regions[..count]);
     }
     (cluster, regions)
 }
 
 /// Applies `change` to each region and checks that its heartbeat is accepted.
-fn each_is_taken(variant: Variant, change: impl Fn(&mut RegionInfo)) -> (Cluster, Vec<RegionInfo>) {
-    let (mut cluster, mut regions) = reported(variant);
+fn assert_each_accepted(
+    variant: Variant,
+    change: impl Fn(&mut RegionInfo),
+) -> (Cluster, Vec<RegionInfo>) {
+    let (mut cluster, mut regions) = cluster_with_regions(variant);
     change_all(variant, &mut cluster, &mut regions, change);
     (cluster, regions)
 }
@@ -118,68 +120,70 @@ fn change_all(
     for at in 0..regions.len() {
         change(&mut regions[at]);
         assert_eq!(variant.report(cluster, &regions[at]), Ok(()));
-        check(cluster, regions);
+        assert_cluster_matches(cluster, regions);
     }
 }
 
 /// Checks that a stale heartbeat is rejected and leaves the cluster unchanged.
-fn is_refused(variant: Variant, cluster: &mut Cluster, old: &RegionInfo, regions: &[RegionInfo]) {
+fn assert_stale(variant: Variant, cluster: &mut Cluster, old: &RegionInfo, regions: &[RegionInfo]) {
     let before = cluster.clone();
     let Err(Stale::Epoch { region, found, .. }) = variant.report(cluster, old) else {
-        panic!("it tells of the past");
+        panic!("expected a stale epoch error");
     };
     assert_eq!((region, found), (old.id(), old.epoch()));
     assert_eq!(*cluster, before);
-    check(cluster, regions);
+    assert_cluster_matches(cluster, regions);
 }
 
 pub(crate) fn region_not_update(variant: Variant) {
-    each_is_taken(variant, |_| {});
+    assert_each_accepted(variant, |_| {});
 }
 
 pub(crate) fn region_update_version(variant: Variant) {
-    let (cluster, _) = each_is_taken(variant, |info| info.region.epoch.version += 1);
+    let (cluster, _) = assert_each_accepted(variant, |info| info.region.epoch.version += 1);
     assert!(cluster.map().iter().all(|info| info.epoch() == epoch(2, 3)));
 }
 
 pub(crate) fn region_with_stale_version(variant: Variant) {
-    let (mut cluster, regions) = each_is_taken(variant, |info| info.region.epoch.version += 1);
+    let (mut cluster, regions) =
+        assert_each_accepted(variant, |info| info.region.epoch.version += 1);
     for info in &regions {
         let mut old = info.clone();
         old.region.epoch = epoch(3, 2);
-        is_refused(variant, &mut cluster, &old, &regions);
+        assert_stale(variant, &mut cluster, &old, &regions);
     }
 }
 
 pub(crate) fn region_update_version_and_confver(variant: Variant) {
-    let (cluster, _) = each_is_taken(variant, |info| info.region.epoch = epoch(3, 3));
+    let (cluster, _) = assert_each_accepted(variant, |info| info.region.epoch = epoch(3, 3));
     assert!(cluster.map().iter().all(|info| info.epoch() == epoch(3, 3)));
 }
 
 pub(crate) fn region_with_stale_conf_ver(variant: Variant) {
-    let (mut cluster, regions) = each_is_taken(variant, |info| info.region.epoch.conf_ver += 1);
+    let (mut cluster, regions) =
+        assert_each_accepted(variant, |info| info.region.epoch.conf_ver += 1);
     for info in &regions {
         let mut old = info.clone();
         old.region.epoch = epoch(2, 2);
-        is_refused(variant, &mut cluster, &old, &regions);
+        assert_stale(variant, &mut cluster, &old, &regions);
         old.region.epoch = epoch(2, 3);
-        is_refused(variant, &mut cluster, &old, &regions);
+        assert_stale(variant, &mut cluster, &old, &regions);
     }
 }
 
-fn last_peer_pending(info: &mut RegionInfo) {
+fn mark_last_peer_pending(info: &mut RegionInfo) {
     info.pending = vec![info.region.peers[2].id];
 }
 
 pub(crate) fn region_add_pending_peer(variant: Variant) {
-    let (cluster, _) = each_is_taken(variant, last_peer_pending);
+    let (cluster, _) = assert_each_accepted(variant, mark_last_peer_pending);
     let pending = |info: &RegionInfo| info.pending.len() == 1;
     assert!(cluster.map().iter().all(pending));
     assert!(cluster.stores().iter().all(|it| it.status.pending == 1));
 }
 
 pub(crate) fn region_remove_pending_peer(variant: Variant) {
-    let (mut cluster, mut regions) = each_is_taken(variant, last_peer_pending);
+    let (mut cluster, mut regions) = assert_each_accepted(variant, mark_last_peer_pending);
     change_all(variant, &mut cluster, &mut regions, |info| {
         info.pending.clear();
     });
@@ -187,7 +191,7 @@ pub(crate) fn region_remove_pending_peer(variant: Variant) {
 }
 
 pub(crate) fn region_remove_peers(variant: Variant) {
-    let (cluster, _) = each_is_taken(variant, |info| info.region.peers.truncate(1));
+    let (cluster, _) = assert_each_accepted(variant, |info| info.region.peers.truncate(1));
     assert!(
         cluster
             .map()
@@ -199,11 +203,12 @@ pub(crate) fn region_remove_peers(variant: Variant) {
 
 pub(crate) fn region_add_back_peers(variant: Variant) {
     let originals = three_regions();
-    let (mut cluster, mut regions) = each_is_taken(variant, |info| info.region.peers.truncate(1));
+    let (mut cluster, mut regions) =
+        assert_each_accepted(variant, |info| info.region.peers.truncate(1));
     let original = |id: RegionId| originals.iter().find(|it| it.id() == id);
     change_all(variant, &mut cluster, &mut regions, |info| {
         info.region.peers = original(info.id())
-            .expect("one of the three")
+            .expect("region should exist")
             .region
             .peers
             .clone();
@@ -213,13 +218,14 @@ pub(crate) fn region_add_back_peers(variant: Variant) {
 }
 
 pub(crate) fn region_change_leader(variant: Variant) {
-    let (cluster, _) = each_is_taken(variant, |info| info.leader = Some(info.region.peers[1]));
+    let (cluster, _) =
+        assert_each_accepted(variant, |info| info.leader = Some(info.region.peers[1]));
     let changed = |info: &RegionInfo| info.leader == Some(info.region.peers[1]);
     assert!(cluster.map().iter().all(changed));
 }
 
 pub(crate) fn region_change_approximate_size(variant: Variant) {
-    let (cluster, _) = each_is_taken(variant, |info| info.approximate_size = 144);
+    let (cluster, _) = assert_each_accepted(variant, |info| info.approximate_size = 144);
     assert!(
         cluster
             .map()
@@ -231,7 +237,7 @@ pub(crate) fn region_change_approximate_size(variant: Variant) {
 }
 
 pub(crate) fn region_counts(variant: Variant) {
-    let (cluster, _) = each_is_taken(variant, |_| {});
+    let (cluster, _) = assert_each_accepted(variant, |_| {});
     assert_eq!(cluster.map().len(), 3);
     for id in 1..=3 {
         let status = cluster.map().status_of(store(id));
@@ -241,7 +247,7 @@ pub(crate) fn region_counts(variant: Variant) {
 }
 
 pub(crate) fn region_get_regions(variant: Variant) {
-    let (cluster, regions) = each_is_taken(variant, |_| {});
+    let (cluster, regions) = assert_each_accepted(variant, |_| {});
     assert!(cluster.map().iter().eq(&regions));
     assert!(cluster.map().in_key_order().eq(&regions));
     assert_eq!(
@@ -252,13 +258,13 @@ pub(crate) fn region_get_regions(variant: Variant) {
 }
 
 pub(crate) fn region_get_stores(variant: Variant) {
-    let (cluster, regions) = each_is_taken(variant, |_| {});
+    let (cluster, regions) = assert_each_accepted(variant, |_| {});
     for info in &regions {
-        let leader = info.leader.expect("each has one");
+        let leader = info.leader.expect("region should have a leader");
         for peer in &info.region.peers {
-            let of_store = cluster.map().on(peer.store).expect("it holds regions");
-            let leads = of_store.leaders().any(|id| id == info.id());
-            let follows = of_store.followers().any(|id| id == info.id());
+            let store_regions = cluster.map().regions_on(peer.store).expect("empty store");
+            let leads = store_regions.leaders().any(|id| id == info.id());
+            let follows = store_regions.followers().any(|id| id == info.id());
             assert_eq!((leads, follows), (*peer == leader, *peer != leader));
         }
         assert_eq!(info.followers().count(), 2);
@@ -267,9 +273,9 @@ pub(crate) fn region_get_stores(variant: Variant) {
 }
 
 pub(crate) fn region_get_stores_info(variant: Variant) {
-    let (cluster, _) = each_is_taken(variant, |info| {
+    let (cluster, _) = assert_each_accepted(variant, |info| {
         info.approximate_size = 10;
-        last_peer_pending(info);
+        mark_last_peer_pending(info);
     });
     assert_eq!(cluster.stores().iter().count(), 3);
     for known in cluster.stores().iter() {
@@ -284,7 +290,7 @@ pub(crate) fn region_get_stores_info(variant: Variant) {
     }
 }
 
-fn part(id: u64, range: (&str, &str), at: RegionEpoch) -> RegionInfo {
+fn region_info(id: u64, range: (&str, &str), at: RegionEpoch) -> RegionInfo {
     RegionInfo {
         leader: Some(peer(id, 1)),
         ..RegionInfo::without_heartbeat(region(id, range, at, &[peer(id, 1)]))
@@ -297,25 +303,25 @@ pub(crate) fn heartbeat_split(variant: Variant) {
         let info = cluster.map().find(key.as_bytes());
         info.map(|info| info.id().get())
     };
-    let whole = part(1, ("", ""), epoch(1, 1));
+    let whole = region_info(1, ("", ""), epoch(1, 1));
     assert_eq!(variant.report(&mut cluster, &whole), Ok(()));
     assert_eq!(at(&cluster, "foo"), Some(1));
     // The new half reports first, with the epoch from before the split.
-    let left = part(2, ("", "m"), epoch(1, 1));
+    let left = region_info(2, ("", "m"), epoch(1, 1));
     assert_eq!(variant.report(&mut cluster, &left), Ok(()));
     assert_eq!((at(&cluster, "a"), at(&cluster, "z")), (Some(2), None));
-    let right = part(1, ("m", ""), epoch(1, 2));
+    let right = region_info(1, ("m", ""), epoch(1, 2));
     assert_eq!(variant.report(&mut cluster, &right), Ok(()));
     assert_eq!((at(&cluster, "a"), at(&cluster, "z")), (Some(2), Some(1)));
     // The old half reports first.
-    let right = part(1, ("q", ""), epoch(1, 3));
+    let right = region_info(1, ("q", ""), epoch(1, 3));
     assert_eq!(variant.report(&mut cluster, &right), Ok(()));
     assert_eq!((at(&cluster, "z"), at(&cluster, "n")), (Some(1), None));
-    let middle = part(3, ("m", "q"), epoch(1, 3));
+    let middle = region_info(3, ("m", "q"), epoch(1, 3));
     assert_eq!(variant.report(&mut cluster, &middle), Ok(()));
     let found = ["a", "m", "n", "q"].map(|key| at(&cluster, key));
     assert_eq!(found, [Some(2), Some(3), Some(3), Some(1)]);
-    is_refused(variant, &mut cluster, &whole, &[right, left, middle]);
+    assert_stale(variant, &mut cluster, &whole, &[right, left, middle]);
 }
 
 /// Splits each region in the middle. Both halves get new IDs.
@@ -323,7 +329,7 @@ fn split(regions: &[Region], next: &mut u64) -> Vec<Region> {
     let middle = |region: &Region| {
         let start = region.start.first().copied().map_or(0, u16::from);
         let end = region.end.first().copied().map_or(256, u16::from);
-        u8::try_from(start.midpoint(end)).expect("below 256")
+        u8::try_from(start.midpoint(end)).expect("midpoint should fit in a byte")
     };
     let mut halves = Vec::new();
     for region in regions {
@@ -360,7 +366,7 @@ fn merge(regions: &[Region], next: &mut u64) -> Vec<Region> {
 }
 
 fn report_all(variant: Variant, cluster: &mut Cluster, regions: &[Region]) {
-    let is_found = |cluster: &Cluster, region: &Region| {
+    let assert_found = |cluster: &Cluster, region: &Region| {
         let found = |key: &[u8]| cluster.map().find(key).map(RegionInfo::id);
         assert_eq!(
             cluster.map().get(region.id).map(|it| &it.region),
@@ -375,7 +381,7 @@ fn report_all(variant: Variant, cluster: &mut Cluster, regions: &[Region]) {
         let info = RegionInfo::without_heartbeat(region.clone());
         assert_eq!(variant.report(cluster, &info), Ok(()));
         for earlier in &regions[..=at] {
-            is_found(cluster, earlier);
+            assert_found(cluster, earlier);
         }
     }
     assert_eq!(cluster.map().len(), regions.len());
@@ -397,8 +403,8 @@ pub(crate) fn region_split_and_merge(variant: Variant) {
     }
     assert_eq!(regions.len(), 1);
     for round in 0..14 {
-        let turn = if round % 2 == 0 { split } else { merge };
-        regions = turn(&regions, &mut next);
+        let transform = if round % 2 == 0 { split } else { merge };
+        regions = transform(&regions, &mut next);
         report_all(variant, &mut cluster, &regions);
     }
     assert_eq!(regions.len(), 1);
@@ -409,23 +415,23 @@ pub(crate) fn concurrent_handle_region(variant: Variant) {
     let mut config = config(options());
     // The first heartbeats have a zero epoch, so the bootstrap region needs one too.
     config.first_region.epoch = RegionEpoch::default();
-    let mut rig = Rig::by(config, variant.rules);
-    rig.stores_report(&[1, 2, 3]);
-    let mut told = Vec::new();
+    let mut rig = Harness::with_rules(config, variant.rules);
+    rig.store_heartbeats(&[1, 2, 3]);
+    let mut responses = Vec::new();
     for id in 1..=3 {
         let peers = [peer(10 + id, id)];
-        let without = region(20 + id, ("", ""), RegionEpoch::default(), &peers);
-        told.push(rig.region_heartbeat(&heartbeat(&without)));
+        let zero_epoch = region(20 + id, ("", ""), RegionEpoch::default(), &peers);
+        responses.push(rig.region_heartbeat(&heartbeat(&zero_epoch)));
     }
     // This region has one replica instead of three, so the scheduler adds one.
-    let (to, step) = only_step(&told[0]);
+    let (to, step) = only_step(&responses[0]);
     assert_eq!(to, store(1));
     assert!(matches!(step, OperatorStep::AddPeer { .. }), "{step:?}");
     let key = |at: u64| match at {
         0 | COUNT => String::new(),
         _ => format!("{at:04}"),
     };
-    let of = |at: u64| {
+    let build = |at: u64| {
         let range = (key(at), key(at + 1));
         let peers = [peer(1_000 + at, at % 3 + 1)];
         heartbeat(&region(
@@ -439,8 +445,13 @@ pub(crate) fn concurrent_handle_region(variant: Variant) {
     let mut order: Vec<u64> = (0..COUNT).map(|at| at * 1_013 % COUNT).collect();
     let mut size = 1;
     while !order.is_empty() {
-        let many = order.split_off(order.len().saturating_sub(size));
-        rig.give(many.into_iter().map(|at| says(&of(at))).collect());
+        let batch = order.split_off(order.len().saturating_sub(size));
+        rig.deliver(
+            batch
+                .into_iter()
+                .map(|at| heartbeat_input(&build(at)))
+                .collect(),
+        );
         size = size % 97 + 1;
     }
     assert!(

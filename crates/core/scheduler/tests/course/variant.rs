@@ -18,25 +18,25 @@ pub(crate) struct Variant {
 /// How heartbeats reach the scheduler. Used to inject bugs that no rule covers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Delivery {
-    Whole,
+    Intact,
     /// The list of pending peers is stripped.
     WithoutPending,
     WithoutLeader,
     /// Heartbeats of the third region are lost.
-    SomeLost,
+    DropsThirdRegion,
     /// Heartbeats are delivered intact, but store statistics are not updated.
-    Uncounted,
+    WithoutStats,
 }
 
 impl Variant {
-    pub(crate) const CORRECT: Self = Self::by(&CORRECT);
+    pub(crate) const CORRECT: Self = Self::with_rules(&CORRECT);
 
-    const fn by(rules: &'static Rules) -> Self {
-        let delivery = Delivery::Whole;
+    const fn with_rules(rules: &'static Rules) -> Self {
+        let delivery = Delivery::Intact;
         Self { rules, delivery }
     }
 
-    const fn on(delivery: Delivery) -> Self {
+    const fn with_delivery(delivery: Delivery) -> Self {
         let rules = &CORRECT;
         Self { rules, delivery }
     }
@@ -45,15 +45,15 @@ impl Variant {
     pub(crate) fn report(self, cluster: &mut Cluster, info: &RegionInfo) -> Result<(), Stale> {
         let mut info = info.clone();
         match self.delivery {
-            Delivery::Whole | Delivery::Uncounted => {}
+            Delivery::Intact | Delivery::WithoutStats => {}
             Delivery::WithoutPending => info.pending.clear(),
             Delivery::WithoutLeader => info.leader = None,
-            Delivery::SomeLost if info.id().get() == 3 => return Ok(()),
-            Delivery::SomeLost => {}
+            Delivery::DropsThirdRegion if info.id().get() == 3 => return Ok(()),
+            Delivery::DropsThirdRegion => {}
         }
         let before: Vec<StoreInfo> = cluster.stores().iter().cloned().collect();
         cluster.process_region_heartbeat(self.rules, info, Term::new(5), StoreTime::ZERO)?;
-        if self.delivery == Delivery::Uncounted {
+        if self.delivery == Delivery::WithoutStats {
             for store in before {
                 cluster.stores_mut().put(store);
             }
@@ -68,7 +68,7 @@ const fn is_older(epoch: RegionEpoch, other: RegionEpoch) -> bool {
 
 /// Rejects a heartbeat if `is_wrong` holds for its epoch and the known epoch. Otherwise defers to
 /// the correct rule.
-fn refuse_if(
+fn reject_if(
     check: &HeartbeatCheck<'_>,
     is_wrong: fn(RegionEpoch, RegionEpoch) -> bool,
 ) -> HeartbeatVerdict {
@@ -78,17 +78,17 @@ fn refuse_if(
     }
 }
 
-macro_rules! broken {
+macro_rules! bugs {
     ($($name:literal = $variant:expr;)*) => {
         /// All injected bugs, by name. `docs/reference/course-tests.md` uses the same names.
-        pub(crate) static BROKEN: &[(&str, Variant)] = &[$(($name, $variant)),*];
+        pub(crate) static BUGS: &[(&str, Variant)] = &[$(($name, $variant)),*];
     };
 }
 
 /// The correct rules with one of them replaced.
-macro_rules! by {
+macro_rules! with_rule {
     ($rule:ident: $wrong:expr) => {
-        Variant::by({
+        Variant::with_rules({
             static RULES: Rules = Rules {
                 $rule: $wrong,
                 ..CORRECT
@@ -98,40 +98,40 @@ macro_rules! by {
     };
 }
 
-broken! {
-    "every heartbeat is accepted" = by!(check_heartbeat: |_| HeartbeatVerdict::Fresh);
-    "a heartbeat without a new epoch is rejected" = by!(check_heartbeat: |check| {
-        refuse_if(check, |epoch, known| epoch == known)
+bugs! {
+    "every heartbeat is accepted" = with_rule!(check_heartbeat: |_| HeartbeatVerdict::Fresh);
+    "a heartbeat without a new epoch is rejected" = with_rule!(check_heartbeat: |check| {
+        reject_if(check, |epoch, known| epoch == known)
     });
-    "version and conf_ver must increase together" = by!(check_heartbeat: |check| {
-        refuse_if(check, |epoch, known| (epoch.version > known.version)
+    "version and conf_ver must increase together" = with_rule!(check_heartbeat: |check| {
+        reject_if(check, |epoch, known| (epoch.version > known.version)
             != (epoch.conf_ver > known.conf_ver))
     });
-    "version and conf_ver must not increase together" = by!(check_heartbeat: |check| {
-        refuse_if(check, |epoch, known| epoch.version > known.version
+    "version and conf_ver must not increase together" = with_rule!(check_heartbeat: |check| {
+        reject_if(check, |epoch, known| epoch.version > known.version
             && epoch.conf_ver > known.conf_ver)
     });
-    "a new region must be newer than what it covers" = by!(check_heartbeat: |check| {
+    "a new region must be newer than what it covers" = with_rule!(check_heartbeat: |check| {
         match check.overlapped.iter().find(|other| !is_older(**other, check.epoch)) {
             Some(newer) => HeartbeatVerdict::Stale { newer: *newer },
             None => scheduler::rules::check_heartbeat(check),
         }
     });
-    "a region that covers others is rejected" = by!(check_heartbeat: |check| {
+    "a region that covers others is rejected" = with_rule!(check_heartbeat: |check| {
         match check.overlapped.first() {
             Some(newer) => HeartbeatVerdict::Stale { newer: *newer },
             None => scheduler::rules::check_heartbeat(check),
         }
     });
-    "an empty epoch is rejected" = by!(check_heartbeat: |check| {
+    "an empty epoch is rejected" = with_rule!(check_heartbeat: |check| {
         if check.epoch == RegionEpoch::default() {
             HeartbeatVerdict::Stale { newer: check.epoch }
         } else {
             scheduler::rules::check_heartbeat(check)
         }
     });
-    "every move is allowed" = by!(is_worth_moving: |_| MoveVerdict::Worth);
-    "a move must even out ten times its size" = by!(is_worth_moving: |check| {
+    "every move is allowed" = with_rule!(is_worth_moving: |_| MoveVerdict::Worth);
+    "a move must even out ten times its size" = with_rule!(is_worth_moving: |check| {
         let difference = check.source.saturating_sub(check.target);
         if difference > 10 * check.region {
             MoveVerdict::Worth
@@ -139,15 +139,16 @@ broken! {
             MoveVerdict::TooClose { difference }
         }
     });
-    "replicas go to fuller stores" = by!(is_worth_moving: |check| {
+    "replicas go to fuller stores" = with_rule!(is_worth_moving: |check| {
         if check.source < check.target {
             MoveVerdict::Worth
         } else {
             MoveVerdict::TooClose { difference: 0 }
         }
     });
-    "the scheduler ignores pending peers" = Variant::on(Delivery::WithoutPending);
-    "the scheduler ignores the leader" = Variant::on(Delivery::WithoutLeader);
-    "heartbeats of the third region are lost" = Variant::on(Delivery::SomeLost);
-    "the scheduler does not count regions for each store" = Variant::on(Delivery::Uncounted);
+    "the scheduler ignores pending peers" = Variant::with_delivery(Delivery::WithoutPending);
+    "the scheduler ignores the leader" = Variant::with_delivery(Delivery::WithoutLeader);
+    "heartbeats of the third region are lost" = Variant::with_delivery(Delivery::DropsThirdRegion);
+    "the scheduler does not count regions for each store" =
+        Variant::with_delivery(Delivery::WithoutStats);
 }

@@ -82,7 +82,7 @@ impl AsRef<[Entry]> for Entries {
 
 impl From<Arc<[Entry]>> for Entries {
     fn from(shared: Arc<[Entry]>) -> Self {
-        let end = u32::try_from(shared.len()).expect("no log is that long");
+        let end = u32::try_from(shared.len()).expect("too many entries");
         Self {
             shared: (end > 0).then_some(shared),
             start: 0,
@@ -115,20 +115,20 @@ impl<'a> IntoIterator for &'a Entries {
 /// An iterator that clones entries. Their data stays shared.
 #[derive(Debug)]
 pub struct Cloned {
-    left: Entries,
+    remaining: Entries,
 }
 
 impl Iterator for Cloned {
     type Item = Entry;
 
     fn next(&mut self) -> Option<Entry> {
-        let first = self.left.first()?.clone();
-        self.left.start += 1;
+        let first = self.remaining.first()?.clone();
+        self.remaining.start += 1;
         Some(first)
     }
 
     fn size_hint(&self) -> (usize, Option<usize>) {
-        (self.left.len(), Some(self.left.len()))
+        (self.remaining.len(), Some(self.remaining.len()))
     }
 }
 
@@ -139,7 +139,7 @@ impl IntoIterator for Entries {
     type IntoIter = Cloned;
 
     fn into_iter(self) -> Cloned {
-        Cloned { left: self }
+        Cloned { remaining: self }
     }
 }
 

@@ -14,11 +14,11 @@ pub struct JointCount {
 }
 
 impl JointCount {
-    /// Counts the voters for which `did` returns `true`. Returns `None` outside joint consensus.
+    /// Counts the voters for which `agrees` returns `true`. Returns `None` outside joint consensus.
     #[must_use]
-    pub fn of(members: &ConfState, did: &dyn Fn(PeerId) -> bool) -> Option<Self> {
+    pub fn new(members: &ConfState, agrees: &dyn Fn(PeerId) -> bool) -> Option<Self> {
         let count = |voters: &[PeerId]| {
-            let add = |(some, all), voter: &PeerId| (some + u32::from(did(*voter)), all + 1);
+            let add = |(yes, all), voter: &PeerId| (yes + u32::from(agrees(*voter)), all + 1);
             voters.iter().fold((0, 0), add)
         };
         members.is_joint().then(|| Self {
@@ -181,7 +181,7 @@ pub enum TransferEnd {
     /// The transfer did not complete within an election timeout.
     TimedOut,
     /// Another transfer was requested.
-    Cancelled,
+    Canceled,
     /// The target is no longer a voter.
     Removed,
 }
@@ -213,11 +213,11 @@ pub enum RoleReason {
     /// The election timeout of `ticks` ticks expired.
     ElectionTimeout { ticks: u32 },
     /// The user requested an election.
-    Asked,
+    Requested,
     /// The peer received a message with a higher term.
     HigherTerm,
     /// The peer received a message from the leader of the current term.
-    LeaderHeard,
+    LeaderContact,
     /// The candidate received a majority of votes.
     Won,
     /// Too many voters rejected the candidate for it to win.
@@ -225,7 +225,7 @@ pub enum RoleReason {
     /// The pre-candidate received a majority of pre-votes.
     PreVoteWon,
     /// The leader is transferring leadership to this peer.
-    TransferAsked,
+    LeaderTransfer,
     /// No quorum responded to the leader within an election timeout.
     QuorumLost,
     /// A leader or candidate is no longer a voter.
@@ -256,7 +256,7 @@ pub enum VoteVerdict {
     },
     /// Ignored: the leader contacted this peer within the minimum election timeout, and the request
     /// is not part of a leadership transfer.
-    LeaderLives {
+    LeaderActive {
         /// `None` if this peer has just started. It then withholds its vote for the minimum
         /// election timeout, because a leader's lease may still depend on it.
         leader: Option<PeerId>,

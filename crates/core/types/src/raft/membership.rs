@@ -23,7 +23,7 @@ pub struct ConfState {
 impl ConfState {
     /// A membership without learners.
     #[must_use]
-    pub fn of_voters(mut voters: Vec<PeerId>) -> Self {
+    pub fn from_voters(mut voters: Vec<PeerId>) -> Self {
         sort::ascending(&mut voters);
         Self {
             voters,

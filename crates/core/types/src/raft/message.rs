@@ -202,7 +202,7 @@ pub enum MessageKind {
 
 impl MessageKind {
     pub const ALL: [Self; Self::VARIANTS.len()] =
-        *Self::VARIANTS.first_chunk().expect("all of them");
+        *Self::VARIANTS.first_chunk().expect("same length");
 
     /// The stable name used in scenarios, documentation and tests.
     #[must_use]

@@ -12,9 +12,9 @@ const MESSAGE_BYTES: u64 = 64;
 /// The maximum extra delay of a reordered message, as a multiple of the maximum latency.
 const REORDER_FACTOR: u64 = 6;
 /// A probability of 1. Probabilities are expressed in millionths.
-const ONE: u64 = 1_000_000;
+const PPM_ONE: u64 = 1_000_000;
 /// Warn if the probability of not electing a leader in time exceeds this value.
-const FAILURE_PPM_MAX: u64 = 50;
+const MAX_FAILURE_PPM: u64 = 50;
 
 /// A reason why electing a leader may take a long time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
@@ -47,43 +47,43 @@ impl Settings {
     #[must_use]
     pub fn election_warning(&self) -> Option<ElectionWarning> {
         let timeout_ms = self.tick_ms * self.election_ticks;
-        let sent_ms = match self.bytes_per_ms {
+        let transmit_ms = match self.bytes_per_ms {
             0 => 0,
             limit => MESSAGE_BYTES.div_ceil(limit),
         };
-        let mut way_ms = self.latency_ms_max + sent_ms;
+        let mut one_way_ms = self.latency_ms_max + transmit_ms;
         if self.reorder_permille > 0 {
-            way_ms += REORDER_FACTOR * self.latency_ms_max;
+            one_way_ms += REORDER_FACTOR * self.latency_ms_max;
         }
         // A vote must wait for the disk write in progress, and then for its own write.
-        let reach_ms = 2 * self.disk_ms_max + way_ms;
+        let request_ms = 2 * self.disk_ms_max + one_way_ms;
         let rounds = 1 + u32::from(self.dialect().pre_vote);
-        let vote_ms = 2 * reach_ms + 2 * way_ms * u64::from(rounds - 1);
+        let vote_ms = 2 * request_ms + 2 * one_way_ms * u64::from(rounds - 1);
         // The link must be able to send a heartbeat and an append in each heartbeat interval.
-        let is_full = 2 * sent_ms >= self.tick_ms * self.heartbeat_ticks;
+        let is_saturated = 2 * transmit_ms >= self.tick_ms * self.heartbeat_ticks;
         let too_slow = ElectionWarning::TooSlow {
             vote_ms,
             timeout_ms,
         };
-        if vote_ms >= timeout_ms || is_full {
+        if vote_ms >= timeout_ms || is_saturated {
             return Some(too_slow);
         }
         let others = self.stores.min(self.replicas).saturating_sub(1);
         // The probability that no other store becomes a candidate before the vote request arrives.
-        let alone = power(ONE - reach_ms * ONE / timeout_ms, others);
-        let answered = power(ONE - self.loss_permille * 1_000, 2);
-        let heard = power(
-            at_least(others.div_ceil(2), others, answered),
+        let uncontested = power(PPM_ONE - request_ms * PPM_ONE / timeout_ms, others);
+        let round_trip_ok = power(PPM_ONE - self.loss_permille * 1_000, 2);
+        let quorum_responds = power(
+            probability_at_least(others.div_ceil(2), others, round_trip_ok),
             rounds.into(),
         );
-        let tries = ELECTION_DEADLINE_MS.saturating_sub(timeout_ms / 2) * 2 / (3 * timeout_ms);
-        let fails = |wins: u64| power(ONE - wins, tries) > FAILURE_PPM_MAX;
-        if fails(ONE * 9 / 10) {
+        let attempts = ELECTION_DEADLINE_MS.saturating_sub(timeout_ms / 2) * 2 / (3 * timeout_ms);
+        let fails = |p_win: u64| power(PPM_ONE - p_win, attempts) > MAX_FAILURE_PPM;
+        if fails(PPM_ONE * 9 / 10) {
             let timeout_ms = 2 * timeout_ms;
             Some(ElectionWarning::TimeoutTooLong { timeout_ms })
-        } else if fails(alone) {
+        } else if fails(uncontested) {
             Some(too_slow)
-        } else if fails(alone * heard / ONE) {
+        } else if fails(uncontested * quorum_responds / PPM_ONE) {
             let loss_permille = self.loss_permille;
             Some(ElectionWarning::TooLossy { loss_permille })
         } else {
@@ -92,11 +92,11 @@ impl Settings {
     }
 }
 
-/// Raises the probability `share` to the power of `times`.
-fn power(share: u64, times: u64) -> u64 {
-    let mut power = ONE;
-    for _ in 0..times {
-        power = power * share / ONE;
+/// Raises `probability` to the power of `exponent`.
+fn power(probability: u64, exponent: u64) -> u64 {
+    let mut power = PPM_ONE;
+    for _ in 0..exponent {
+        power = power * probability / PPM_ONE;
         if power == 0 {
             break;
         }
@@ -106,29 +106,31 @@ fn power(share: u64, times: u64) -> u64 {
 
 /// The probability that at least `needed` of `count` independent events happen, if each has the
 /// probability `each`.
-fn at_least(needed: u64, count: u64, each: u64) -> u64 {
-    let exactly = |happen: u64| {
-        let ways = (0..happen).fold(1, |ways, nth| ways * (count - nth) / (nth + 1));
-        ways * (power(each, happen) * power(ONE - each, count - happen) / ONE)
+fn probability_at_least(needed: u64, count: u64, each: u64) -> u64 {
+    let exactly = |successes: u64| {
+        let combinations = (0..successes).fold(1, |combinations, nth| {
+            combinations * (count - nth) / (nth + 1)
+        });
+        combinations * (power(each, successes) * power(PPM_ONE - each, count - successes) / PPM_ONE)
     };
-    (needed..=count).map(exactly).sum::<u64>().min(ONE)
+    (needed..=count).map(exactly).sum::<u64>().min(PPM_ONE)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn warning(change: &[(&str, &str)]) -> Option<ElectionWarning> {
+    fn warning(overrides: &[(&str, &str)]) -> Option<ElectionWarning> {
         let mut settings = Settings::default();
-        for (name, value) in change {
-            settings.set(name, value).expect("a sound setting");
+        for (name, value) in overrides {
+            settings.set(name, value).expect("invalid setting");
         }
         settings.election_warning()
     }
 
     #[test]
     fn reasonable_settings_produce_no_warning() {
-        for change in [
+        for overrides in [
             &[][..],
             &[("preset", "mit6824")],
             &[("preset", "etcd"), ("stores", "9")],
@@ -138,7 +140,7 @@ mod tests {
             &[("bytes_per_ms", "10")],
             &[("tick_ms", "200")],
         ] {
-            assert_eq!(warning(change), None, "{change:?}");
+            assert_eq!(warning(overrides), None, "{overrides:?}");
         }
     }
 
@@ -146,21 +148,21 @@ mod tests {
     fn unworkable_settings_produce_matching_warning() {
         use ElectionWarning::{TimeoutTooLong, TooLossy, TooSlow};
         assert!(matches!(warning(&[("tick_ms", "1")]), Some(TooSlow { .. })));
-        for late in ["latency_ms_max", "disk_ms_max"] {
-            assert!(matches!(warning(&[(late, "600")]), Some(TooSlow { .. })));
+        for name in ["latency_ms_max", "disk_ms_max"] {
+            assert!(matches!(warning(&[(name, "600")]), Some(TooSlow { .. })));
         }
         let link = warning(&[("bytes_per_ms", "1")]);
         assert!(matches!(link, Some(TooSlow { .. })));
-        let lost = warning(&[("loss_permille", "1000")]);
+        let lossy = warning(&[("loss_permille", "1000")]);
         assert_eq!(
-            lost,
+            lossy,
             Some(TooLossy {
                 loss_permille: 1_000
             })
         );
-        let seldom = warning(&[("tick_ms", "1000"), ("election_ticks", "60")]);
+        let long_timeout = warning(&[("tick_ms", "1000"), ("election_ticks", "60")]);
         assert_eq!(
-            seldom,
+            long_timeout,
             Some(TimeoutTooLong {
                 timeout_ms: 120_000
             })

@@ -95,8 +95,8 @@ impl<T: Choice> Value for T {
     }
 
     fn from_number(number: u64) -> Option<Self> {
-        let place = usize::try_from(number).ok()?;
-        Self::VALUES.get(place).copied()
+        let index = usize::try_from(number).ok()?;
+        Self::VALUES.get(index).copied()
     }
 }
 

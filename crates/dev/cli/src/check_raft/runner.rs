@@ -21,55 +21,55 @@ const STARTUP_TIMEOUT: Duration = Duration::from_secs(120);
 /// A subprocess that executes runs sequentially. It is killed on drop.
 pub(super) struct Runner {
     process: Child,
-    orders: ChildStdin,
-    answers: Receiver<FromRunner>,
+    stdin: ChildStdin,
+    responses: Receiver<FromRunner>,
     /// The program's metadata, or the reason why it was rejected.
     pub(super) opened: Result<Program, Refusal>,
 }
 
 impl Runner {
-    /// Starts Node with the runner in `folder` and the user's `program`.
-    pub(super) fn start(folder: &Path, program: &Path) -> Result<Self> {
+    /// Starts Node with the runner in `dir` and the user's `program`.
+    pub(super) fn start(dir: &Path, program: &Path) -> Result<Self> {
         let bytes = std::fs::read(program);
         let bytes = bytes.with_context(|| format!("cannot read {}", program.display()))?;
         let mut command = Command::new("node");
         command.args(["--input-type=module", "--eval", LAUNCHER, "--"]);
-        command.arg(folder).arg(program);
+        command.arg(dir).arg(program);
         command.stdin(Stdio::piped()).stdout(Stdio::piped());
         let mut process = command
             .spawn()
             .context("cannot start `node`: install Node 20 or later")?;
-        let (Some(mut orders), Some(mut output)) = (process.stdin.take(), process.stdout.take())
+        let (Some(mut stdin), Some(mut output)) = (process.stdin.take(), process.stdout.take())
         else {
             bail!("cannot connect to Node's stdin or stdout");
         };
-        let (told, answers) = channel();
-        send(&mut orders, &limit_memory(&bytes)).context("Node exited unexpectedly")?;
+        let (sender, responses) = channel();
+        send(&mut stdin, &limit_memory(&bytes)).context("Node exited unexpectedly")?;
         thread::spawn(move || {
-            while let Some(answer) = read(&mut output) {
-                if told.send(answer).is_err() {
+            while let Some(response) = receive(&mut output) {
+                if sender.send(response).is_err() {
                     break;
                 }
             }
         });
-        let opened = match answers.recv_timeout(STARTUP_TIMEOUT) {
+        let opened = match responses.recv_timeout(STARTUP_TIMEOUT) {
             Ok(FromRunner::Opened(opened)) => opened,
             // Node has already printed the error.
             _ => Err(Refusal::NoModule),
         };
         Ok(Self {
             process,
-            orders,
-            answers,
+            stdin,
+            responses,
             opened,
         })
     }
 
     /// Executes a run. Returns `None` if the process timed out or exited, which counts as a hang.
-    pub(super) fn run(&mut self, order: ToRunner) -> Option<RunResult> {
-        send(&mut self.orders, &codec::encode(&order)).ok()?;
+    pub(super) fn run(&mut self, request: ToRunner) -> Option<RunResult> {
+        send(&mut self.stdin, &codec::encode(&request)).ok()?;
         loop {
-            match self.answers.recv_timeout(RESPONSE_TIMEOUT) {
+            match self.responses.recv_timeout(RESPONSE_TIMEOUT) {
                 Ok(FromRunner::Done(result)) => return Some(*result),
                 Ok(_) => {}
                 Err(RecvTimeoutError::Timeout | RecvTimeoutError::Disconnected) => return None,
@@ -86,13 +86,13 @@ impl Drop for Runner {
     }
 }
 
-fn send(orders: &mut impl Write, bytes: &[u8]) -> Result<()> {
+fn send(stdin: &mut impl Write, bytes: &[u8]) -> Result<()> {
     let length = u32::try_from(bytes.len())?;
-    orders.write_all(&length.to_le_bytes())?;
-    Ok(orders.write_all(bytes)?)
+    stdin.write_all(&length.to_le_bytes())?;
+    Ok(stdin.write_all(bytes)?)
 }
 
-fn read(output: &mut impl Read) -> Option<FromRunner> {
+fn receive(output: &mut impl Read) -> Option<FromRunner> {
     let mut length = [0; 4];
     output.read_exact(&mut length).ok()?;
     let mut bytes = vec![0; usize::try_from(u32::from_le_bytes(length)).ok()?];

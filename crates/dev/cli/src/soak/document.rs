@@ -11,7 +11,7 @@ use simulator::soak::Totals;
 use super::Soak;
 
 /// Returns the totals and the parameters needed to reproduce the soak.
-pub(super) fn json(totals: &Totals, options: &Soak) -> Result<Value> {
+pub(super) fn to_json(totals: &Totals, options: &Soak) -> Result<Value> {
     let mut value = serde_json::to_value(totals)?;
     value["engine_version"] = json!(ENGINE_VERSION);
     value["range"] = json!(options.seeds);
@@ -24,40 +24,44 @@ pub(super) fn json(totals: &Totals, options: &Soak) -> Result<Value> {
     Ok(value)
 }
 
-pub(super) fn table(totals: &Totals) -> String {
+pub(super) fn format_table(totals: &Totals) -> String {
     let mut text = format!(
         "profile {}, engine version {ENGINE_VERSION}\n",
         totals.profile
     );
-    text += &row(totals.seeds, "seeds");
-    text += &row(totals.events, "events");
-    text += &row(totals.virtual_us / 1_000_000, "virtual seconds");
-    text += &row(totals.operations, "completed operations");
+    text += &format_row(totals.seeds, "seeds");
+    text += &format_row(totals.events, "events");
+    text += &format_row(totals.virtual_us / 1_000_000, "virtual seconds");
+    text += &format_row(totals.operations, "completed operations");
     for (run, activity) in &totals.activity {
-        let (median, led) = (activity.median_acknowledged(), activity.leader_permille());
-        text += &row(median, format!("operations in the median {run} run"));
-        text += &row(led, format!("‰ of the time with a leader in {run} runs"));
+        let (median, leader_permille) =
+            (activity.median_acknowledged(), activity.leader_permille());
+        text += &format_row(median, format!("operations in the median {run} run"));
+        text += &format_row(
+            leader_permille,
+            format!("‰ of the time with a leader in {run} runs"),
+        );
     }
-    text += &row(totals.failures.len(), "violations");
+    text += &format_row(totals.failures.len(), "violations");
     let unknown = &totals.unknown;
-    text += &row(
+    text += &format_row(
         unknown.len(),
         format!("histories without a verdict, in seeds {unknown:?}"),
     );
-    text += &row(totals.excused_seeds, "excused seeds");
-    text += &section("reasons for excused seeds", &totals.excused);
-    text += &section("faults that had an effect", &totals.faults);
-    text + &section("rare events", &totals.rare)
+    text += &format_row(totals.excused_seeds, "excused seeds");
+    text += &format_section("reasons for excused seeds", &totals.excused);
+    text += &format_section("faults that had an effect", &totals.faults);
+    text + &format_section("rare events", &totals.rare)
 }
 
-fn section(heading: &str, counts: &BTreeMap<impl Display, u64>) -> String {
+fn format_section(heading: &str, counts: &BTreeMap<impl Display, u64>) -> String {
     if counts.is_empty() {
         return String::new();
     }
-    let rows = counts.iter().map(|(label, count)| row(count, label));
+    let rows = counts.iter().map(|(label, count)| format_row(count, label));
     format!("{heading}\n{}", rows.collect::<String>())
 }
 
-fn row(count: impl Display, label: impl Display) -> String {
+fn format_row(count: impl Display, label: impl Display) -> String {
     format!("{count:>14}  {label}\n")
 }

@@ -23,7 +23,7 @@ use types::time::US_PER_MS;
 use self::{session::Session, user::User};
 
 /// The number of random steps in the first phase.
-const STEPS: u32 = 40;
+const RANDOM_STEPS: u32 = 40;
 /// The number of rounds of requests in the last phase.
 const HEALTHY_ROUNDS: u32 = 3;
 
@@ -53,21 +53,21 @@ pub(super) fn run(seed: u64) -> SeedReport {
 
 fn run_phases(user: &mut User, session: &mut Session) -> anyhow::Result<()> {
     session.run_ms(1_500)?;
-    for _ in 0..STEPS {
+    for _ in 0..RANDOM_STEPS {
         user.step(session);
         session.run_ms(user.pause_ms())?;
     }
     session.heal();
-    checks::requests_end(session)?;
-    checks::regions_recover(session)?;
+    checks::check_no_pending_requests(session)?;
+    checks::check_regions_recover(session)?;
     // After data loss, a request can legitimately cost a region its quorum.
     if checks::has_lost_store(session) {
         return Ok(());
     }
     for _ in 0..HEALTHY_ROUNDS {
         let goals = user.request_while_healthy(session)?;
-        checks::requests_complete(session, goals)?;
-        checks::regions_recover(session)?;
+        checks::check_requests_complete(session, goals)?;
+        checks::check_regions_recover(session)?;
     }
     Ok(())
 }

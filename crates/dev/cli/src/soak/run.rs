@@ -8,11 +8,11 @@ use std::thread;
 
 use simulator::soak::{self, Profile, SeedReport, Totals};
 
-use super::{Soak, bug, page, shrink};
+use super::{Soak, injected_bug, page, shrink};
 use crate::progress::Progress;
 
 /// Runs every seed and returns the totals. Failures are printed as they occur, in seed order.
-pub(super) fn all(options: &Soak) -> Totals {
+pub(super) fn run_seeds(options: &Soak) -> Totals {
     let seeds = &options.seeds;
     let jobs = options
         .jobs
@@ -32,7 +32,7 @@ pub(super) fn all(options: &Soak) -> Totals {
             scope.spawn(move || {
                 loop {
                     let seed = next.fetch_add(1, Ordering::Relaxed);
-                    if seed >= seeds.end || sender.send(one(options, seed)).is_err() {
+                    if seed >= seeds.end || sender.send(run_seed(options, seed)).is_err() {
                         return;
                     }
                 }
@@ -40,18 +40,18 @@ pub(super) fn all(options: &Soak) -> Totals {
         }
         drop(sender);
         let mut waiting = BTreeMap::new();
-        let mut wants = seeds.start;
+        let mut next_seed = seeds.start;
         for report in receiver {
             progress.inc();
             waiting.insert(report.seed, report);
-            while let Some(report) = waiting.remove(&wants) {
+            while let Some(report) = waiting.remove(&next_seed) {
                 for failure in &report.failures {
                     progress.println(&format!("{failure}\n  {}", failure.command(options.rule)));
                     for step in failure.trace.iter().filter(|_| options.trace) {
                         progress.println(&format!("    {step}"));
                     }
                     if options.shrink {
-                        progress.println(&shrink::report(failure, options.rule.map(bug)));
+                        progress.println(&shrink::report(failure, options.rule.map(injected_bug)));
                     }
                 }
                 if options.trace {
@@ -60,7 +60,7 @@ pub(super) fn all(options: &Soak) -> Totals {
                     }
                 }
                 totals.add(&report);
-                wants += 1;
+                next_seed += 1;
             }
         }
     });
@@ -70,15 +70,15 @@ pub(super) fn all(options: &Soak) -> Totals {
 }
 
 /// Runs one seed. A panic outside a store is reported as a failure of the simulator itself.
-fn one(options: &Soak, seed: u64) -> SeedReport {
+fn run_seed(options: &Soak, seed: u64) -> SeedReport {
     let run = AssertUnwindSafe(|| match options.profile {
         Profile::Page => page::run(seed),
-        profile => soak::run(seed, profile, options.rule.map(bug)),
+        profile => soak::run(seed, profile, options.rule.map(injected_bug)),
     });
     panic::catch_unwind(run).unwrap_or_else(|payload| {
-        let words = payload.downcast_ref::<String>().map(String::as_str);
-        let words = words.or_else(|| payload.downcast_ref::<&str>().copied());
-        let words = words.and_then(|words| words.lines().next());
-        SeedReport::panicked(seed, options.profile, words.unwrap_or("no words"))
+        let message = payload.downcast_ref::<String>().map(String::as_str);
+        let message = message.or_else(|| payload.downcast_ref::<&str>().copied());
+        let message = message.and_then(|message| message.lines().next());
+        SeedReport::panicked(seed, options.profile, message.unwrap_or("unknown panic"))
     })
 }

@@ -3,19 +3,19 @@
 use simulator::soak::{Failure, InjectedBug, shrink};
 
 /// Maximum number of runs per failure.
-const BUDGET: u32 = 600;
+const MAX_RUNS: u32 = 600;
 
 /// Shrinks a failure, and describes the cluster and the remaining steps.
 pub(super) fn report(failure: &Failure, bug: Option<InjectedBug>) -> String {
-    let Some(small) = shrink(failure.seed, failure.profile, bug, BUDGET) else {
+    let Some(shrunk) = shrink(failure.seed, failure.profile, bug, MAX_RUNS) else {
         return "  cannot be shrunk".to_owned();
     };
-    let ((before, after), tries) = (small.events, small.tries);
+    let ((before, after), tries) = (shrunk.events, shrunk.tries);
     let mut lines = vec![
         format!("  shrunk from {before} to {after} events in {tries} runs"),
-        small.after.what.clone(),
-        small.cluster(),
+        shrunk.after.what.clone(),
+        shrunk.cluster(),
     ];
-    lines.extend(small.steps().iter().map(|step| format!("  {step}")));
+    lines.extend(shrunk.steps().iter().map(|step| format!("  {step}")));
     lines.join("\n  ")
 }

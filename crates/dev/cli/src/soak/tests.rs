@@ -2,7 +2,7 @@ use super::*;
 
 #[test]
 fn seed_range_must_be_valid_and_nonempty() {
-    assert_eq!(parse_range("7..9").expect("a range"), 7..9);
+    assert_eq!(parse_range("7..9").expect("range should parse"), 7..9);
     for bad in ["7", "7..", "..9", "9..9", "9..7", "a..b", "-1..3"] {
         assert!(parse_range(bad).is_err(), "{bad}");
     }
@@ -22,10 +22,10 @@ fn options(jobs: usize) -> Soak {
 
 #[test]
 fn totals_do_not_depend_on_the_number_of_threads() {
-    let alone = run::all(&options(1));
-    assert_eq!(run::all(&options(4)), alone);
-    assert_eq!(alone.seeds, 12);
-    let value = document::json(&alone, &options(1)).expect("a value");
+    let serial = run::run_seeds(&options(1));
+    assert_eq!(run::run_seeds(&options(4)), serial);
+    assert_eq!(serial.seeds, 12);
+    let value = document::to_json(&serial, &options(1)).expect("totals should serialize");
     assert_eq!(value["seeds"], 12);
     assert_eq!(value["violations"], 0);
     assert!(value["virtual_seconds"].as_u64() > Some(0));
@@ -45,26 +45,29 @@ fn fails_on_violation_or_missed_threshold() {
 
 #[test]
 fn injected_bug_requires_compatible_profile() {
-    for (name, fit) in [
+    for (name, supported) in [
         ("reads_without_a_lease", "store, raft, multiraft, all"),
         ("keys_not_checked_again", "store, multiraft, all"),
         ("any_heartbeat_is_believed", "multiraft, all"),
     ] {
-        let bug = bug(find_rule(name).expect("it is in a catalogue"));
-        let fit: Vec<&str> = fit.split(", ").collect();
+        let bug = injected_bug(find_rule(name).expect("bug should be registered"));
+        let supported: Vec<&str> = supported.split(", ").collect();
         for &profile in Profile::VARIANTS {
-            let judged = must_run_in(profile, &bug);
+            let result = ensure_profile_supports(profile, &bug);
             assert_eq!(
-                judged.is_ok(),
-                fit.contains(&profile.to_string().as_str()),
+                result.is_ok(),
+                supported.contains(&profile.to_string().as_str()),
                 "{name}"
             );
-            if let Err(error) = judged {
-                assert!(error.to_string().ends_with(&fit.join(", ")), "{error}");
+            if let Err(error) = result {
+                assert!(
+                    error.to_string().ends_with(&supported.join(", ")),
+                    "{error}"
+                );
             }
         }
     }
-    let error = find_rule("no_such_rule").expect_err("nobody knows it");
+    let error = find_rule("no_such_rule").expect_err("must fail");
     assert!(
         error.to_string().contains("docs/reference/pitfalls.md"),
         "{error}"

@@ -14,12 +14,12 @@ use lab::{FromRunner, Program, Refusal, RunResult, Schedule, Search, ToRunner, l
 
 const ROLE: &str = "runner";
 /// Maximum number of workers. Each one uses up to 150 MB.
-const WORKERS_MAX: usize = 8;
+const MAX_WORKERS: usize = 8;
 /// Interval between checks for unresponsive workers, in wall-clock milliseconds.
-const LOOK_MS: u32 = 1_000;
+const WATCHDOG_INTERVAL_MS: u32 = 1_000;
 /// A worker that stays silent for this many checks is terminated. Counting checks instead of
 /// elapsed time avoids false timeouts after the computer sleeps.
-const LOOKS_MAX: u32 = 30;
+const MAX_MISSED_CHECKS: u32 = 30;
 
 #[derive(Debug)]
 pub(super) enum Event {
@@ -57,7 +57,7 @@ struct State {
     /// A run requested by the page. It is scheduled next.
     wanted: Option<Schedule>,
     workers: Vec<Worker>,
-    watch: Option<Interval>,
+    watchdog: Option<Interval>,
 }
 
 /// A worker and its current run.
@@ -70,10 +70,10 @@ struct Worker {
 
 #[derive(Clone, Copy)]
 struct Running {
-    order: ToRunner,
-    began_ms: f64,
+    request: ToRunner,
+    started_ms: f64,
     /// Number of checks since the worker's last message.
-    looks: u32,
+    missed_checks: u32,
     virtual_ms: u64,
 }
 
@@ -113,7 +113,7 @@ impl Pool {
     fn close(&self) -> Option<(Rc<Program>, Search)> {
         let mut state = self.0.state.borrow_mut();
         state.workers.clear();
-        state.watch = None;
+        state.watchdog = None;
         state.program.take().zip(state.search.take())
     }
 
@@ -135,21 +135,22 @@ impl Pool {
             let mut state = self.0.state.borrow_mut();
             state.is_stopped = true;
             // The page is still waiting for the run that it requested.
-            let is_wanted = |worker: &Worker| worker.run.is_some_and(|run| run.order.wants_lines);
+            let is_wanted =
+                |worker: &Worker| worker.run.is_some_and(|run| run.request.include_lines);
             let workers = std::mem::take(&mut state.workers);
             let (wanted, ended): (Vec<Worker>, Vec<Worker>) =
                 workers.into_iter().partition(is_wanted);
             state.workers = wanted;
-            let given_up = ended.iter().filter_map(|worker| worker.run);
+            let canceled = ended.iter().filter_map(|worker| worker.run);
             if let Some(search) = &mut state.search {
-                given_up.for_each(|run| search.requeue(run.order.schedule));
+                canceled.for_each(|run| search.requeue(run.request.schedule));
             }
         }
         (self.0.emit)(Event::Progress);
     }
 
     /// Resumes the search and plans `more` additional runs.
-    pub(super) fn go_on(&self, more: u32) {
+    pub(super) fn resume(&self, more: u32) {
         {
             let mut state = self.0.state.borrow_mut();
             state.is_stopped = false;
@@ -157,28 +158,28 @@ impl Pool {
                 search.extend(more);
             }
         }
-        self.0.fill();
+        self.0.dispatch();
     }
 
     /// Reruns a schedule for display. The result arrives as [`Event::Shown`].
     pub(super) fn show(&self, schedule: Schedule) {
         self.0.state.borrow_mut().wanted = Some(schedule);
-        self.0.fill();
+        self.0.dispatch();
     }
 }
 
 impl Inner {
     /// Starts up to one worker per core, leaving one core free, and assigns work to idle workers.
-    fn fill(self: &Rc<Self>) {
+    fn dispatch(self: &Rc<Self>) {
         let cores = port::scope().navigator().hardware_concurrency();
-        let wanted = (cores as usize).saturating_sub(1).clamp(1, WORKERS_MAX);
+        let wanted = (cores as usize).saturating_sub(1).clamp(1, MAX_WORKERS);
         while self.state.borrow().workers.len() < wanted && self.add_worker() {}
         let idle: Vec<u32> = {
             let state = self.state.borrow();
             let idle = state.workers.iter().filter(|worker| worker.run.is_none());
             idle.map(|worker| worker.id).collect()
         };
-        idle.into_iter().for_each(|id| self.give_work(id));
+        idle.into_iter().for_each(|id| self.assign_run(id));
     }
 
     /// Returns whether the worker was started.
@@ -212,11 +213,11 @@ impl Inner {
             id,
             run: None,
         });
-        if state.watch.is_none() {
+        if state.watchdog.is_none() {
             let inner = Rc::downgrade(self);
-            state.watch = Some(Interval::new(LOOK_MS, move || {
+            state.watchdog = Some(Interval::new(WATCHDOG_INTERVAL_MS, move || {
                 if let Some(inner) = inner.upgrade() {
-                    inner.end_silent_workers();
+                    inner.terminate_hung_workers();
                 }
             }));
         }
@@ -225,7 +226,7 @@ impl Inner {
 
     fn on_message(self: &Rc<Self>, id: u32, message: Result<FromRunner, port::Error>) {
         match message {
-            Ok(FromRunner::Opened(Ok(program))) => self.opened(id, program),
+            Ok(FromRunner::Opened(Ok(program))) => self.on_opened(id, program),
             Ok(FromRunner::Opened(Err(refusal))) => {
                 self.state.borrow_mut().workers.clear();
                 (self.emit)(Event::Refused(refusal));
@@ -234,20 +235,20 @@ impl Inner {
                 let mut state = self.state.borrow_mut();
                 let worker = state.workers.iter_mut().find(|worker| worker.id == id);
                 if let Some(run) = worker.and_then(|worker| worker.run.as_mut()) {
-                    (run.looks, run.virtual_ms) = (0, virtual_ms);
+                    (run.missed_checks, run.virtual_ms) = (0, virtual_ms);
                 }
             }
-            Ok(FromRunner::Done(result)) => self.done(id, *result),
-            Err(port::Error::Crashed(_)) => self.lose(id),
+            Ok(FromRunner::Done(result)) => self.on_done(id, *result),
+            Err(port::Error::Crashed(_)) => self.on_worker_crashed(id),
             Err(error) => (self.emit)(Event::NoWorker(error.to_string())),
         }
     }
 
-    fn opened(self: &Rc<Self>, id: u32, program: Program) {
+    fn on_opened(self: &Rc<Self>, id: u32, program: Program) {
         let mut state = self.state.borrow_mut();
         let Some(module) = state.module.clone().filter(|_| state.program.is_none()) else {
             drop(state);
-            return self.give_work(id);
+            return self.assign_run(id);
         };
         let earlier = state.earlier.take().and_then(|pool| pool.close());
         let earlier = earlier.as_ref();
@@ -256,11 +257,11 @@ impl Inner {
         let program = Rc::clone(state.program.insert(Rc::new(program)));
         drop(state);
         (self.emit)(Event::Opened(program, module));
-        self.fill();
+        self.dispatch();
     }
 
     /// Assigns the next run to an idle worker.
-    fn give_work(&self, id: u32) {
+    fn assign_run(&self, id: u32) {
         let state = &mut *self.state.borrow_mut();
         let Some(search) = state.search.as_mut() else {
             return;
@@ -271,41 +272,41 @@ impl Inner {
         };
         let wanted = state.wanted.take().map(|schedule| ToRunner {
             schedule,
-            wants_lines: true,
+            include_lines: true,
         });
         let is_stopped = state.is_stopped;
         let next = || {
             let schedule = if is_stopped { None } else { search.next_run() };
             schedule.map(|schedule| ToRunner {
                 schedule,
-                wants_lines: false,
+                include_lines: false,
             })
         };
-        let Some(order) = wanted.or_else(next) else {
+        let Some(request) = wanted.or_else(next) else {
             return;
         };
-        worker.client.send(&order);
+        worker.client.send(&request);
         worker.run = Some(Running {
-            order,
-            began_ms: Date::now(),
-            looks: 0,
+            request,
+            started_ms: Date::now(),
+            missed_checks: 0,
             virtual_ms: 0,
         });
     }
 
-    fn done(self: &Rc<Self>, id: u32, result: RunResult) {
+    fn on_done(self: &Rc<Self>, id: u32, result: RunResult) {
         let event = {
             let state = &mut *self.state.borrow_mut();
             let worker = state.workers.iter_mut().find(|worker| worker.id == id);
             let Some(run) = worker.and_then(|worker| worker.run.take()) else {
                 return;
             };
-            if run.order.wants_lines {
+            if run.request.include_lines {
                 Event::Shown(Box::new(result))
             } else {
-                let real_ms = (Date::now() - run.began_ms).max(0.0) as u64;
+                let real_ms = (Date::now() - run.started_ms).max(0.0) as u64;
                 if let Some(search) = &mut state.search {
-                    search.take(result, real_ms);
+                    search.record(result, real_ms);
                 }
                 Event::Progress
             }
@@ -315,44 +316,48 @@ impl Inner {
             .borrow_mut()
             .search
             .as_mut()
-            .map(Search::plan_shorter);
+            .map(Search::plan_shorter_runs);
         match search {
-            Some(true) => self.fill(),
-            _ => self.give_work(id),
+            Some(true) => self.dispatch(),
+            _ => self.assign_run(id),
         }
         (self.emit)(event);
     }
 
     /// Handles a worker that died because the browser ran out of memory. Its run is requeued.
-    fn lose(self: &Rc<Self>, id: u32) {
+    fn on_worker_crashed(self: &Rc<Self>, id: u32) {
         let state = &mut *self.state.borrow_mut();
         let lost = state.workers.iter().position(|worker| worker.id == id);
         if let Some(nth) = lost {
             state.is_memory_full = true;
             let worker = state.workers.remove(nth);
             match (worker.run, &mut state.search) {
-                (Some(run), _) if run.order.wants_lines => {
-                    state.wanted = Some(run.order.schedule);
+                (Some(run), _) if run.request.include_lines => {
+                    state.wanted = Some(run.request.schedule);
                 }
-                (Some(run), Some(search)) => search.requeue(run.order.schedule),
+                (Some(run), Some(search)) => search.requeue(run.request.schedule),
                 _ => {}
             }
         }
     }
 
     /// Terminates workers whose program never yields, and records those runs as hangs.
-    fn end_silent_workers(self: &Rc<Self>) {
+    fn terminate_hung_workers(self: &Rc<Self>) {
         let now = Date::now();
         let silent: Vec<Running> = {
             let state = &mut *self.state.borrow_mut();
             for worker in &mut state.workers {
-                worker.run.iter_mut().for_each(|run| run.looks += 1);
+                worker.run.iter_mut().for_each(|run| run.missed_checks += 1);
             }
-            let is_silent = |worker: &Worker| worker.run.is_some_and(|run| run.looks > LOOKS_MAX);
-            let (silent, good) = std::mem::take(&mut state.workers)
+            let is_silent = |worker: &Worker| {
+                worker
+                    .run
+                    .is_some_and(|run| run.missed_checks > MAX_MISSED_CHECKS)
+            };
+            let (silent, responsive) = std::mem::take(&mut state.workers)
                 .into_iter()
                 .partition(is_silent);
-            state.workers = good;
+            state.workers = responsive;
             let silent: Vec<Worker> = silent;
             silent.iter().filter_map(|worker| worker.run).collect()
         };
@@ -360,14 +365,14 @@ impl Inner {
             return;
         }
         for run in silent {
-            let result = RunResult::hung(run.order.schedule, run.virtual_ms);
-            if run.order.wants_lines {
+            let result = RunResult::hung(run.request.schedule, run.virtual_ms);
+            if run.request.include_lines {
                 (self.emit)(Event::Shown(Box::new(result)));
             } else if let Some(search) = &mut self.state.borrow_mut().search {
-                search.take(result, (now - run.began_ms).max(0.0) as u64);
+                search.record(result, (now - run.started_ms).max(0.0) as u64);
             }
         }
         (self.emit)(Event::Progress);
-        self.fill();
+        self.dispatch();
     }
 }

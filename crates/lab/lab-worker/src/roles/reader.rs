@@ -11,9 +11,9 @@ const PAGE: port::Server<(), Answer> = port::Server::NEW;
 /// The example log.
 const EXAMPLE: &str = include_str!("../../../log-check/data/example.log");
 /// Bytes read at a time.
-const SLICE: f64 = 1_048_576.0;
+const CHUNK_BYTES: f64 = 1_048_576.0;
 /// Interval between progress updates, in wall-clock milliseconds.
-const ANSWER_MS: f64 = 200.0;
+const PROGRESS_INTERVAL_MS: f64 = 200.0;
 
 #[wasm_bindgen]
 extern "C" {
@@ -35,19 +35,19 @@ pub(crate) fn run() {
         let files = list.iter();
         let files = files.filter_map(|file| file.dyn_into::<Blob>().ok());
         match files.collect::<Vec<_>>().as_slice() {
-            [] => read_example(),
-            files => read(files),
+            [] => check_example(),
+            files => check_files(files),
         }
         Ok(())
     });
 }
 
-fn read_example() {
+fn check_example() {
     let mut check = LogCheck::new();
     check.start_file("example.log");
     check.read(EXAMPLE.as_bytes());
     check.finish_file();
-    answer(100, &check, |place: Place| {
+    send_report(100, &check, |place: Place| {
         let from = usize::try_from(place.at).unwrap_or(0);
         let line = EXAMPLE.as_bytes().iter().skip(from);
         line.take(place.length as usize).copied().collect()
@@ -55,49 +55,49 @@ fn read_example() {
 }
 
 /// Reads all files and reports progress periodically.
-fn read(logs: &[Blob]) {
+fn check_files(logs: &[Blob]) {
     let mut check = LogCheck::new();
-    let all: f64 = logs.iter().map(Blob::size).sum();
-    let (mut done, mut answered) = (0.0, Date::now());
+    let total: f64 = logs.iter().map(Blob::size).sum();
+    let (mut done, mut last_report) = (0.0, Date::now());
     for log in logs {
         let mut at = 0.0;
-        let mut is_open = check.start_file(&name(log));
+        let mut is_open = check.start_file(&file_name(log));
         while is_open && at < log.size() {
-            is_open = check.read(&bytes(log, at, at + SLICE));
-            at += SLICE;
-            if Date::now() - answered > ANSWER_MS {
-                let percent = (100.0 * (done + at) / all).min(99.0) as u8;
-                answer(percent, &check, |place| line(logs, place));
-                answered = Date::now();
+            is_open = check.read(&read_range(log, at, at + CHUNK_BYTES));
+            at += CHUNK_BYTES;
+            if Date::now() - last_report > PROGRESS_INTERVAL_MS {
+                let percent = (100.0 * (done + at) / total).min(99.0) as u8;
+                send_report(percent, &check, |place| read_line(logs, place));
+                last_report = Date::now();
             }
         }
         done += log.size();
     }
     check.finish_file();
-    answer(100, &check, |place| line(logs, place));
+    send_report(100, &check, |place| read_line(logs, place));
 }
 
-fn name(file: &Blob) -> String {
+fn file_name(file: &Blob) -> String {
     let name = Reflect::get(file, &JsValue::from_str("name")).ok();
     name.and_then(|name| name.as_string()).unwrap_or_default()
 }
 
 /// Reads a byte range of a file. Returns an empty vector on error.
-fn bytes(file: &Blob, from: f64, to: f64) -> Vec<u8> {
+fn read_range(file: &Blob, from: f64, to: f64) -> Vec<u8> {
     let slice = file.slice_with_f64_and_f64(from, to.min(file.size()));
     let buffer = slice.and_then(|slice| FileReaderSync::new().read(&slice));
     buffer.map_or_else(|_| Vec::new(), |buffer| Uint8Array::new(&buffer).to_vec())
 }
 
-fn line(logs: &[Blob], place: Place) -> Vec<u8> {
+fn read_line(logs: &[Blob], place: Place) -> Vec<u8> {
     let from = place.at as f64;
     let log = logs.get(usize::from(place.file));
     log.map_or_else(Vec::new, |log| {
-        bytes(log, from, from + f64::from(place.length))
+        read_range(log, from, from + f64::from(place.length))
     })
 }
 
-fn answer(percent: u8, check: &LogCheck, mut line: impl FnMut(Place) -> Vec<u8>) {
+fn send_report(percent: u8, check: &LogCheck, mut line: impl FnMut(Place) -> Vec<u8>) {
     let report = check.report(&mut line);
     PAGE.send(&Answer { percent, report });
 }

@@ -8,7 +8,7 @@ use wasm_bindgen::JsCast;
 
 const OWNER: port::Server<ToRunner, FromRunner> = port::Server::NEW;
 /// Heartbeat interval during a run, in wall-clock milliseconds.
-const ALIVE_MS: f64 = 500.0;
+const HEARTBEAT_INTERVAL_MS: f64 = 500.0;
 
 /// A loaded program.
 struct Opened {
@@ -21,13 +21,13 @@ pub(crate) fn run() {
     let mut opened = None;
     port::listen(move |data| {
         if let Some(module) = data.dyn_ref::<Module>() {
-            let answer = open(module)
+            let result = open(module)
                 .map(|(module, program)| opened.insert(Opened { module, program }).program.clone());
-            OWNER.send(&FromRunner::Opened(answer));
+            OWNER.send(&FromRunner::Opened(result));
         } else {
-            let order = OWNER.decode(data)?;
+            let request = OWNER.decode(data)?;
             match &mut opened {
-                Some(opened) => OWNER.send(&FromRunner::Done(Box::new(opened.run(order)))),
+                Some(opened) => OWNER.send(&FromRunner::Done(Box::new(opened.run(request)))),
                 None => port::fail("no program is open"),
             }
         }
@@ -36,20 +36,20 @@ pub(crate) fn run() {
 }
 
 impl Opened {
-    fn run(&mut self, order: ToRunner) -> RunResult {
+    fn run(&mut self, request: ToRunner) -> RunResult {
         let Self { module, program } = self;
-        let mut observer = Observer::new(program, order.schedule, order.wants_lines);
-        module.start(&order.schedule.settings(program));
-        let mut told = Date::now();
+        let mut observer = Observer::new(program, request.schedule, request.include_lines);
+        module.start(&request.schedule.settings(program));
+        let mut last_heartbeat = Date::now();
         loop {
             let end = module.step(SLICE_US);
             observer.read(&module.take_output());
             let virtual_ms = module.now_ns() / 1_000_000;
-            if let Some(end) = end.or_else(|| observer.should_abort().then_some(End::TimeOver)) {
+            if let Some(end) = end.or_else(|| observer.should_abort().then_some(End::TimeLimit)) {
                 return observer.finish(&end, virtual_ms);
             }
-            if Date::now() - told > ALIVE_MS {
-                told = Date::now();
+            if Date::now() - last_heartbeat > HEARTBEAT_INTERVAL_MS {
+                last_heartbeat = Date::now();
                 OWNER.send(&FromRunner::Alive(virtual_ms));
             }
         }

@@ -57,9 +57,9 @@ pub(crate) fn run() {
                 // Node has neither files nor child workers, so it sends the compiled program.
                 worker.set_program(module);
             } else if let Some(file) = data.dyn_ref::<Blob>() {
-                worker.choose(file.clone());
+                worker.open_file(file.clone());
             } else {
-                worker.request(PAGE.decode(data)?);
+                worker.handle_request(PAGE.decode(data)?);
             }
             Ok(())
         })
@@ -67,18 +67,18 @@ pub(crate) fn run() {
 }
 
 /// Reads a body. One that cannot be read counts as empty, and is reported as an invalid file.
-async fn bytes_of(body: Result<JsValue, JsValue>) -> Vec<u8> {
+async fn read_body(body: Result<JsValue, JsValue>) -> Vec<u8> {
     let Ok(body) = body else { return Vec::new() };
     let buffer = JsFuture::from(body.unchecked_ref::<Body>().array_buffer()).await;
     buffer.map_or_else(|_| Vec::new(), |buffer| Uint8Array::new(&buffer).to_vec())
 }
 
 impl Worker {
-    fn request(&mut self, request: ToLab) {
+    fn handle_request(&mut self, request: ToLab) {
         if matches!(request, ToLab::OpenLog(_)) {
             self.cancel_load();
         }
-        let task = self.controller.request(request);
+        let task = self.controller.handle_request(request);
         self.perform(task);
     }
 
@@ -91,7 +91,7 @@ impl Worker {
         match (task, &self.pool) {
             (Some(Task::Fetch(name)), _) => self.fetch(name),
             (Some(Task::Stop), Some((pool, _))) => pool.stop(),
-            (Some(Task::Resume(more)), Some((pool, _))) => pool.go_on(more),
+            (Some(Task::Resume(more)), Some((pool, _))) => pool.resume(more),
             (Some(Task::Rerun(schedule)), Some((pool, _))) => pool.show(schedule),
             (None, _) | (_, None) => {}
         }
@@ -128,25 +128,25 @@ impl Worker {
         let bytes = async move {
             let url = Url::new_with_base(name, &port::script_url());
             let url = url.map(|url| url.href()).unwrap_or_default();
-            bytes_of(JsFuture::from(fetch(&url)).await).await
+            read_body(JsFuture::from(fetch(&url)).await).await
         };
         self.load(bytes, move |worker, bytes| {
             let run = SavedRun::read(&bytes).map(Box::new);
             worker.handle(match name {
-                lesson::FILE => Event::Lesson(run),
+                lesson::RUN_FILE => Event::Lesson(run),
                 _ => Event::Read(run),
             });
         });
     }
 
     /// Opens a saved run, or else a program.
-    fn choose(&mut self, file: Blob) {
+    fn open_file(&mut self, file: Blob) {
         let get = |name: &str| Reflect::get(&file, &name.into()).unwrap_or_default();
         let name = get("name").as_string().unwrap_or_default();
         let time = Date::new(&get("lastModified"));
         let time = format!("{:02}:{:02}", time.get_hours(), time.get_minutes());
         self.handle(Event::Chosen(File { name, time }));
-        self.load(bytes_of(Ok(file.into())), |worker, bytes| {
+        self.load(read_body(Ok(file.into())), |worker, bytes| {
             if bytes.starts_with(RUN_MAGIC) {
                 let run = SavedRun::read(&bytes).map(Box::new);
                 drop(bytes);
@@ -161,14 +161,17 @@ impl Worker {
         let load = self.load;
         // The pool also emits events during calls to it, while the worker is borrowed.
         let emit = move |event| {
-            spawn_local(async move { WORKER.with_borrow_mut(|it| it.on_pool(load, event)) });
+            spawn_local(async move { WORKER.with_borrow_mut(|it| it.on_pool_event(load, event)) });
         };
         let earlier = self.pool.as_ref().map(|(pool, _)| pool);
         self.opening = Some(Pool::open(bytes, earlier, emit));
     }
 
-    fn on_pool(&mut self, load: u32, event: PoolEvent) {
-        let is_shown = self.pool.as_ref().is_some_and(|(_, of)| *of == load);
+    fn on_pool_event(&mut self, load: u32, event: PoolEvent) {
+        let is_shown = self
+            .pool
+            .as_ref()
+            .is_some_and(|(_, pool_load)| *pool_load == load);
         match event {
             _ if load != self.load && !is_shown => {}
             PoolEvent::Opened(program, module) => {

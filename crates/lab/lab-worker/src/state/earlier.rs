@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use lab::{Bug, Program, Progress, Schedule};
 
-use super::{Build, runs_of, shows};
+use super::{Build, bug_schedules, exposes_bug};
 
 /// The previous build and its results.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -21,20 +21,20 @@ pub(crate) struct OldBug<'a> {
     /// Number of its runs that are rerun.
     pub runs: usize,
     /// Its status in the current build.
-    pub fate: Fate,
+    pub status: BugStatus,
 }
 
 /// The status of an old bug in the current build.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Fate {
+pub(crate) enum BugStatus {
     /// Some reruns are pending, and none has failed so far.
-    Open,
+    Pending,
     /// All reruns pass.
-    Gone,
+    Fixed,
     /// No rerun fails, but this many are inconclusive.
     Inconclusive(usize),
     /// This many reruns still fail.
-    Stays(usize),
+    Failing(usize),
 }
 
 impl Build {
@@ -43,29 +43,29 @@ impl Build {
         let Some(earlier) = &self.earlier else {
             return Vec::new();
         };
-        let here = |run: Schedule| {
+        let in_this_build = |run: Schedule| {
             let name = earlier.program.tests.get(usize::from(run.test))?;
             let test = self.program.tests.iter().position(|test| test == name)?;
             let test = u16::try_from(test).ok()?;
             Some(Schedule { test, ..run })
         };
         let progress = &self.search.progress;
-        let fails = |run: &Schedule| progress.bugs.iter().any(|bug| shows(bug, *run));
+        let fails = |run: &Schedule| progress.bugs.iter().any(|bug| exposes_bug(bug, *run));
         let old = |bug| {
-            let runs: Vec<Schedule> = runs_of(bug).filter_map(here).collect();
+            let runs: Vec<Schedule> = bug_schedules(bug).filter_map(in_this_build).collect();
             let unproven = runs.iter().filter(|run| !progress.fixed.contains(run));
-            let fate = match runs.iter().filter(|run| fails(run)).count() {
-                0 if progress.again > 0 || progress.runs == 0 => Fate::Open,
+            let status = match runs.iter().filter(|run| fails(run)).count() {
+                0 if progress.pending_reruns > 0 || progress.runs == 0 => BugStatus::Pending,
                 0 => match unproven.count() {
-                    0 => Fate::Gone,
-                    count => Fate::Inconclusive(count),
+                    0 => BugStatus::Fixed,
+                    count => BugStatus::Inconclusive(count),
                 },
-                failed => Fate::Stays(failed),
+                failed => BugStatus::Failing(failed),
             };
             (!runs.is_empty()).then_some(OldBug {
                 bug,
                 runs: runs.len(),
-                fate,
+                status,
             })
         };
         earlier.progress.bugs.iter().filter_map(old).collect()

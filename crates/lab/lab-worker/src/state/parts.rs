@@ -20,7 +20,7 @@ const FIRST_TEST: &str = "TestInitialElection";
 const SNAPSHOT_TEST: &str = "TestSnapshotRPC";
 
 /// The part suffix of a test name, for example `3A`. TinyKV divides 2A into `2AA` to `2AC`.
-fn suffix_of(test: &str) -> &str {
+fn part_suffix(test: &str) -> &str {
     let ends = |length: usize| {
         let at = test.len().checked_sub(length)?;
         let mut bytes = test.as_bytes()[at..].iter();
@@ -31,14 +31,14 @@ fn suffix_of(test: &str) -> &str {
 }
 
 /// The part that a test belongs to: `3A` for `TestReElection3A`. Empty if it names none.
-fn part_of(test: &str) -> &str {
-    let suffix = suffix_of(test);
+fn part_name(test: &str) -> &str {
+    let suffix = part_suffix(test);
     &suffix[..suffix.len().min(2)]
 }
 
 /// The name of a test without its part: `ReElection` for `TestReElection3A`.
 pub(crate) fn short_name(test: &str) -> &str {
-    let name = test.strip_suffix(suffix_of(test)).unwrap_or(test);
+    let name = test.strip_suffix(part_suffix(test)).unwrap_or(test);
     let name = name.strip_prefix("Test").unwrap_or(name);
     if name.is_empty() { test } else { name }
 }
@@ -49,17 +49,17 @@ pub(crate) fn parts(program: &Program) -> Vec<Part> {
     let added = program.added_test().map(usize::from);
     let is_raft = tests.iter().any(|test| test.starts_with(FIRST_TEST));
     let snapshots = tests.iter().find(|test| test.starts_with(SNAPSHOT_TEST));
-    let snapshots = snapshots.map(|test| part_of(test));
+    let snapshots = snapshots.map(|test| part_name(test));
     let mut parts: Vec<Part> = Vec::new();
-    let of_course = tests.iter().enumerate();
-    for (nth, test) in of_course.filter(|(nth, _)| Some(*nth) != added) {
-        let name = part_of(test);
+    let indexed = tests.iter().enumerate();
+    for (nth, test) in indexed.filter(|(nth, _)| Some(*nth) != added) {
+        let name = part_name(test);
         if let Some(part) = parts.iter_mut().find(|part| part.name == name) {
             part.tests.push(nth);
             continue;
         }
         let title = match name.chars().last() {
-            _ if program.is_tinykv() => title_of_project(name),
+            _ if program.is_tinykv() => project_title(name),
             _ if !is_raft => snapshots.map(|part| match part == name {
                 true => "part-snapshots",
                 false => "part-service",
@@ -93,7 +93,7 @@ pub(crate) fn parts(program: &Program) -> Vec<Part> {
 }
 
 /// The locale key of a TinyKV project's title.
-fn title_of_project(name: &str) -> Option<&'static str> {
+fn project_title(name: &str) -> Option<&'static str> {
     match name {
         "2A" => Some("project-raft"),
         "2B" => Some("project-store"),
@@ -108,11 +108,14 @@ fn title_of_project(name: &str) -> Option<&'static str> {
 mod tests {
     use super::*;
 
-    fn named(tests: &[&str]) -> Vec<(String, Option<&'static str>, Vec<usize>)> {
-        named_in("", tests)
+    fn parts_for(tests: &[&str]) -> Vec<(String, Option<&'static str>, Vec<usize>)> {
+        course_parts_for("", tests)
     }
 
-    fn named_in(course: &str, tests: &[&str]) -> Vec<(String, Option<&'static str>, Vec<usize>)> {
+    fn course_parts_for(
+        course: &str,
+        tests: &[&str],
+    ) -> Vec<(String, Option<&'static str>, Vec<usize>)> {
         let program = Program {
             course: course.to_owned(),
             tests: tests.iter().map(|test| (*test).to_owned()).collect(),
@@ -124,7 +127,7 @@ mod tests {
 
     #[test]
     fn tests_are_grouped_by_part_suffix() {
-        let found = named(&[
+        let found = parts_for(&[
             "TestInitialElection3A",
             "TestMine",
             "TestBackup3B",
@@ -140,7 +143,7 @@ mod tests {
 
     #[test]
     fn unknown_lab_parts_have_no_title() {
-        let found = named(&["TestBasic4A", "TestSpeed4A"]);
+        let found = parts_for(&["TestBasic4A", "TestSpeed4A"]);
         assert_eq!(found, [("4A".to_owned(), None, vec![0, 1])]);
     }
 
@@ -159,7 +162,7 @@ mod tests {
             (String::new(), Some("part-other"), vec![1]),
             ("+".to_owned(), Some("part-beyond"), vec![0]),
         ];
-        assert_eq!(named_in("tinykv", &tests), expected);
+        assert_eq!(course_parts_for("tinykv", &tests), expected);
     }
 
     #[test]
@@ -176,7 +179,7 @@ mod tests {
                 (first.to_owned(), Some("part-service"), vec![0, 1]),
                 (second.to_owned(), Some("part-snapshots"), vec![2, 3]),
             ];
-            assert_eq!(named(&tests), expected);
+            assert_eq!(parts_for(&tests), expected);
         }
     }
 

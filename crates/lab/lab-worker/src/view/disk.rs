@@ -7,13 +7,13 @@ use lab_protocol::view::{self, DISK_ROWS, Disk, Panel};
 use super::{server_name, tr};
 use crate::{
     rows::{RowKind, decode},
-    state::Shown,
+    state::ShownRun,
 };
 
 /// A row, and whether it is in `raftdb`.
 type Row<'a> = (&'a DiskRow, bool);
 
-pub(super) fn disk(shown: &Shown) -> Option<Panel> {
+pub(super) fn disk_panel(shown: &ShownRun) -> Option<Panel> {
     let (store, now) = shown.server.zip(shown.stage_us)?;
     let rows = shown.disks.at(store, now)?;
     let title = [
@@ -24,16 +24,17 @@ pub(super) fn disk(shown: &Shown) -> Option<Panel> {
     Some(Panel::Disk(Disk {
         store,
         title: tr("stores-disk", title),
-        states: states(&rows),
+        states: state_rows(&rows),
         count: rows.len() as u32,
         first: first as u32,
-        rows: rows[first..].iter().take(DISK_ROWS).map(row).collect(),
+        rows: rows[first..].iter().take(DISK_ROWS).map(row_view).collect(),
     }))
 }
 
 /// The raft, apply and region states, ordered by region.
-fn states(rows: &[Row<'_>]) -> Vec<(String, Vec<(String, String)>)> {
-    let with_region = |(row, _): &Row<'_>| Some((RowKind::of(&row.key).state_of()?, decode(row)));
+fn state_rows(rows: &[Row<'_>]) -> Vec<(String, Vec<(String, String)>)> {
+    let with_region =
+        |(row, _): &Row<'_>| Some((RowKind::from_key(&row.key).state_region_id()?, decode(row)));
     let mut found: Vec<_> = rows.iter().filter_map(with_region).collect();
     found.sort_by_key(|(region, _)| *region);
     let field = |(name, value): (&str, String)| (name.to_owned(), value);
@@ -42,7 +43,7 @@ fn states(rows: &[Row<'_>]) -> Vec<(String, Vec<(String, String)>)> {
     states.collect()
 }
 
-fn row(&(row, is_raft): &Row<'_>) -> view::DiskRow {
+fn row_view(&(row, is_raft): &Row<'_>) -> view::DiskRow {
     let decoded = decode(row);
     let field = |(name, value): &(&str, String)| format!("{name} {value}").trim().to_owned();
     let values: Vec<String> = decoded.fields.iter().map(field).collect();

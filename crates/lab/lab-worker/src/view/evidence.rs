@@ -9,19 +9,21 @@ use log_check::trace::{
 use super::{server_name, t, tr};
 
 /// Number of terms shown for a log. The entries of a message show one more.
-const TERMS: usize = 2;
+const MAX_TERMS_SHOWN: usize = 2;
 /// Messages at least this old, in microseconds, also show when their request was sent.
-const LATE_US: u64 = 100_000;
+const LATE_MESSAGE_US: u64 = 100_000;
 
-pub(super) fn evidence(evidence: &Evidence, us: u64) -> view::Evidence {
+pub(super) fn evidence_view(evidence: &Evidence, us: u64) -> view::Evidence {
     view::Evidence {
-        role: evidence.role.map(|(term, leads)| (term, leads.map(role))),
-        label: label(evidence),
-        facts: facts(evidence, us),
+        role: evidence
+            .role
+            .map(|(term, leads)| (term, leads.map(role_label))),
+        label: subject_label(evidence),
+        facts: build_facts(evidence, us),
     }
 }
 
-fn facts(evidence: &Evidence, us: u64) -> Vec<Fact> {
+fn build_facts(evidence: &Evidence, us: u64) -> Vec<Fact> {
     let mut facts = Vec::new();
     let mut add = |key, subjects: &[Subject], spans: Vec<Span>| {
         if !spans.is_empty() {
@@ -32,34 +34,48 @@ fn facts(evidence: &Evidence, us: u64) -> Vec<Fact> {
             });
         }
     };
-    if let Some(one) = &evidence.received {
-        let spans = message(one, "fact-from", us);
+    if let Some(item) = &evidence.received {
+        let spans = message_spans(item, "fact-from", us);
         add("fact-gets", &[Subject::Received], spans);
     }
-    let new_role = |(led, leads)| Span::Role(role(led), role(leads));
+    let new_role = |(led, leads)| Span::Role(role_label(led), role_label(leads));
     let changes = evidence.leads.map(new_role).into_iter();
-    let changes = changes.chain(evidence.changes.iter().map(change));
+    let changes = changes.chain(evidence.changes.iter().map(change_span));
     let subjects = [Subject::Change, Subject::VoteAndLog, Subject::Role];
     add("fact-changes", &subjects, changes.collect());
     let log = match (&evidence.old_log, &evidence.log) {
         (Some(old), Some(new)) => {
             let arrow = Span::Plain("→".into());
-            vec![entries(old, TERMS), arrow, entries(new, TERMS)]
+            vec![
+                entries_span(old, MAX_TERMS_SHOWN),
+                arrow,
+                entries_span(new, MAX_TERMS_SHOWN),
+            ]
         }
-        (None, Some(log)) if *log != TermRuns::default() => vec![entries(log, TERMS)],
+        (None, Some(log)) if *log != TermRuns::default() => {
+            vec![entries_span(log, MAX_TERMS_SHOWN)]
+        }
         _ => Vec::new(),
     };
     add("fact-log", &[Subject::Log, Subject::VoteAndLog], log);
-    let persisted = evidence.saved.iter().map(saved);
+    let persisted = evidence.saved_span.iter().map(saved_span);
     add("fact-saved", &[], persisted.collect());
     let subjects = [Subject::Effect];
     match &evidence.effect {
-        Some(Effect::Applies(all, nth)) => add("fact-applies", &subjects, applied(all, *nth)),
-        Some(one) => add("fact-does", &subjects, vec![Span::Plain(effect(one))]),
+        Some(Effect::Applies(all, nth)) => add("fact-applies", &subjects, applied_spans(all, *nth)),
+        Some(item) => add(
+            "fact-does",
+            &subjects,
+            vec![Span::Plain(effect_label(item))],
+        ),
         None => {}
     }
-    if let Some(one) = &evidence.sent {
-        add("fact-sends", &[Subject::Sent], message(one, "fact-to", us));
+    if let Some(item) = &evidence.sent {
+        add(
+            "fact-sends",
+            &[Subject::Sent],
+            message_spans(item, "fact-to", us),
+        );
     }
     facts
 }
@@ -70,15 +86,15 @@ fn phrase(key: &'static str, text: Text) -> Text {
 }
 
 /// The fact that a step is about, in a few words.
-fn label(evidence: &Evidence) -> Option<Text> {
-    let name = |message: &TracedMessage| match message.is_answer {
+fn subject_label(evidence: &Evidence) -> Option<Text> {
+    let name = |message: &TracedMessage| match message.is_response {
         true => t("fact-answer"),
         false => message.call.as_str().into(),
     };
     Some(match evidence.subject {
         Subject::Change | Subject::VoteAndLog => {
-            let one = evidence.changes.iter().find(|change| change.is_subject)?;
-            format!("{} {} → {}", one.name, one.from, one.to).into()
+            let item = evidence.changes.iter().find(|change| change.is_subject)?;
+            format!("{} {} → {}", item.name, item.from, item.to).into()
         }
         Subject::Role => match evidence.leads? {
             (_, true) => t("fact-wins"),
@@ -94,19 +110,19 @@ fn label(evidence: &Evidence) -> Option<Text> {
         }
         Subject::Received => phrase("fact-gets", name(evidence.received.as_ref()?)),
         Subject::Sent => phrase("fact-sends", name(evidence.sent.as_ref()?)),
-        Subject::Effect => effect(evidence.effect.as_ref()?),
+        Subject::Effect => effect_label(evidence.effect.as_ref()?),
     })
 }
 
 /// The trace reports only whether a server is the leader.
-fn role(leads: bool) -> Text {
+fn role_label(leads: bool) -> Text {
     match leads {
         true => t("fact-leader"),
         false => t("fact-no-leader"),
     }
 }
 
-fn field(name: &str, old: Option<&str>, value: &str, is_persisted: bool) -> Span {
+fn field_span(name: &str, old: Option<&str>, value: &str, is_persisted: bool) -> Span {
     Span::Field {
         name: name.to_owned(),
         old: old.map(str::to_owned),
@@ -115,44 +131,49 @@ fn field(name: &str, old: Option<&str>, value: &str, is_persisted: bool) -> Span
     }
 }
 
-fn change(change: &Change) -> Span {
-    field(&change.name, Some(&change.from), &change.to, false)
+fn change_span(change: &Change) -> Span {
+    field_span(&change.name, Some(&change.from), &change.to, false)
 }
 
 /// A persisted value that differs from the one in memory.
-pub(super) fn saved(difference: &SavedDifference) -> Span {
-    field(&difference.name, None, &difference.value, true)
+pub(super) fn saved_span(difference: &SavedDifference) -> Span {
+    field_span(&difference.name, None, &difference.value, true)
 }
 
 /// A message with its fields. `direction` is the key of its heading.
-fn message(message: &TracedMessage, direction: &'static str, now_us: u64) -> Vec<Span> {
+fn message_spans(message: &TracedMessage, direction: &'static str, now_us: u64) -> Vec<Span> {
     let mut name = Text::from(message.call.as_str());
-    if message.is_answer {
+    if message.is_response {
         name = tr("fact-answer-to", [("call", name)]);
     }
     let server = server_name(message.other).into();
     let heading = tr(direction, [("message", name), ("server", server)]);
     let mut spans = vec![Span::Strong(heading)];
     let time = |key, us| Span::Plain(tr(key, [("time", seconds(us).into())]));
-    if now_us.saturating_sub(message.asked_us) >= LATE_US {
-        spans.push(time("fact-asked", message.asked_us));
+    if now_us.saturating_sub(message.requested_us) >= LATE_MESSAGE_US {
+        spans.push(time("fact-asked", message.requested_us));
     }
-    let answered = message.answered_us;
-    let answered = answered.filter(|us| seconds(*us) != seconds(now_us));
-    spans.extend(answered.map(|us| time("fact-left", us)));
+    let responded = message.responded_us;
+    let responded = responded.filter(|us| seconds(*us) != seconds(now_us));
+    spans.extend(responded.map(|us| time("fact-left", us)));
     let fields = message.fields.iter();
-    spans.extend(fields.map(|(name, value)| field(name, None, value, false)));
-    spans.extend(message.entries.iter().map(|log| entries(log, TERMS + 1)));
+    spans.extend(fields.map(|(name, value)| field_span(name, None, value, false)));
+    spans.extend(
+        message
+            .entries
+            .iter()
+            .map(|log| entries_span(log, MAX_TERMS_SHOWN + 1)),
+    );
     spans
 }
 
 /// The entries of the newest `terms` terms.
-fn entries(log: &TermRuns, terms: usize) -> Span {
+fn entries_span(log: &TermRuns, terms: usize) -> Span {
     let older = log.runs.len().saturating_sub(terms);
     let before = if older > 0 {
         Some("…".into())
     } else if log.snapshot > 0 {
-        Some(snapshot(Some(log.snapshot)))
+        Some(snapshot_label(Some(log.snapshot)))
     } else {
         log.runs.is_empty().then(|| t("fact-no-entries"))
     };
@@ -163,7 +184,7 @@ fn entries(log: &TermRuns, terms: usize) -> Span {
     Span::Entries(before, log.runs[older..].iter().map(range).collect())
 }
 
-fn snapshot(index: Option<u64>) -> Text {
+fn snapshot_label(index: Option<u64>) -> Text {
     let index = index.map_or_else(|| "?".into(), Arg::Number);
     tr("fact-snapshot", [("index", index)])
 }
@@ -173,13 +194,13 @@ fn applied_name(message: Option<&Applied>) -> Text {
         Some(Applied::Command { index, .. }) => {
             tr("fact-entry", [("index", index.to_string().into())])
         }
-        Some(Applied::Snapshot { index }) => snapshot(*index),
+        Some(Applied::Snapshot { index }) => snapshot_label(*index),
         Some(Applied::Other) | None => "".into(),
     }
 }
 
 /// What the service receives at this step, and what it received before and after.
-fn applied(all: &[Applied], now: usize) -> Vec<Span> {
+fn applied_spans(all: &[Applied], now: usize) -> Vec<Span> {
     let group = |key, some: Option<&[Applied]>| {
         let names = some.filter(|some| !some.is_empty())?.iter();
         let names = Arg::join("pair-comma", names.map(Some).map(applied_name));
@@ -193,7 +214,7 @@ fn applied(all: &[Applied], now: usize) -> Vec<Span> {
     spans.into_iter().flatten().collect()
 }
 
-fn effect(effect: &Effect) -> Text {
+fn effect_label(effect: &Effect) -> Text {
     let number = |number: &u64| Arg::Number(*number);
     match effect {
         Effect::Starts => t("fact-starts"),

@@ -6,41 +6,41 @@ use lab::Program;
 use lab_protocol::view::{Panel, Step, Text};
 use log_check::trace::{Fault, TestAction};
 
-use super::{event, quote, server_name, t, tr};
-use crate::state::Shown;
+use super::{new_step, quote, server_name, t, tr};
+use crate::state::ShownRun;
 
 /// Maximum number of faults shown.
-const ACTIONS: usize = 4;
+const MAX_FAULTS_SHOWN: usize = 4;
 
-pub(super) fn faults(shown: &Shown, program: &Program) -> Option<Panel> {
+pub(super) fn faults_panel(shown: &ShownRun, program: &Program) -> Option<Panel> {
     let all = shown.actions.until(shown.stage_us.unwrap_or(0));
     let step = |action: &TestAction| Step {
         quote: action.code.as_ref().map(|code| quote(program, code, "", 0)),
-        ..event(sentence(&action.fault), Some(action.us), None)
+        ..new_step(describe_fault(&action.fault), Some(action.us), None)
     };
-    let newest = all[all.len().saturating_sub(ACTIONS)..].iter();
+    let newest = all[all.len().saturating_sub(MAX_FAULTS_SHOWN)..].iter();
     (!all.is_empty()).then(|| Panel::Faults(newest.map(step).collect()))
 }
 
-fn sentence(fault: &Fault) -> Text {
-    let (key, who) = match fault {
-        Fault::Crash(servers) => ("fault-crash", names(servers.iter().copied())),
-        Fault::Restart(servers) => ("fault-restart", names(servers.iter().copied())),
-        Fault::Cut(links) => ("fault-cut", between(links)),
-        Fault::Heal(links) => ("fault-heal", between(links)),
+fn describe_fault(fault: &Fault) -> Text {
+    let (key, servers_text) = match fault {
+        Fault::Crash(servers) => ("fault-crash", format_servers(servers.iter().copied())),
+        Fault::Restart(servers) => ("fault-restart", format_servers(servers.iter().copied())),
+        Fault::Cut(links) => ("fault-cut", format_links(links)),
+        Fault::Heal(links) => ("fault-heal", format_links(links)),
         Fault::Unreliable(true) => return t("fault-unreliable"),
         Fault::Unreliable(false) => return t("fault-reliable"),
     };
-    tr(key, [("servers", who.into())])
+    tr(key, [("servers", servers_text.into())])
 }
 
-fn names(servers: impl Iterator<Item = u32>) -> String {
+fn format_servers(servers: impl Iterator<Item = u32>) -> String {
     let names: Vec<String> = servers.map(server_name).collect();
     names.join(" ")
 }
 
 /// Formats links grouped by the server that has the most: `S1 – S0 S2, S3 – S4`.
-fn between(links: &BTreeSet<(u32, u32)>) -> String {
+fn format_links(links: &BTreeSet<(u32, u32)>) -> String {
     let (mut links, mut parts) = (links.clone(), Vec::new());
     let has = |link: &(u32, u32), server: u32| link.0 == server || link.1 == server;
     loop {
@@ -51,7 +51,7 @@ fn between(links: &BTreeSet<(u32, u32)>) -> String {
         };
         let own = links.iter().filter(|link| has(link, server));
         let others = own.map(|link| if link.0 == server { link.1 } else { link.0 });
-        parts.push(format!("S{server} – {}", names(others)));
+        parts.push(format!("S{server} – {}", format_servers(others)));
         links.retain(|link| !has(link, server));
     }
 }
@@ -63,6 +63,6 @@ mod tests {
     #[test]
     fn links_are_grouped_by_most_connected_server() {
         let links = [(0, 1), (1, 2), (3, 4)].into();
-        assert_eq!(between(&links), "S1 – S0 S2, S3 – S4");
+        assert_eq!(format_links(&links), "S1 – S0 S2, S3 – S4");
     }
 }

@@ -10,9 +10,9 @@ use super::{button, status, t};
 use crate::lesson::{self, Guess, Lesson};
 
 /// After this many wrong guesses, the page offers the answer.
-const TRIES: usize = 2;
+const GUESSES_BEFORE_REVEAL: usize = 2;
 
-pub(super) fn listing(program: &Program, lesson: &Lesson) -> Panel {
+pub(super) fn listing_panel(program: &Program, lesson: &Lesson) -> Panel {
     let guess = lesson.guess(program);
     let mut functions = lesson::listing(program);
     for lines in &mut functions {
@@ -34,10 +34,11 @@ fn feedback(program: &Program, lesson: &Lesson, guess: Guess) -> view::Guess {
     let is_found = guess == Guess::Found;
     let done = || button("own-lesson-done", "play", t("start-title"), Command::Back);
     let reveal = |line| button("own-answer", "help", t("find-answer"), Command::Guess(line));
-    let answer = lesson::answer(program).filter(|_| lesson.guesses.len() >= TRIES);
+    let answer =
+        lesson::buggy_line(program).filter(|_| lesson.guesses.len() >= GUESSES_BEFORE_REVEAL);
     view::Guess {
         status: status(style, t(title), t(more)),
-        correction: is_found.then(|| lesson::CORRECT.to_owned()),
+        correction: is_found.then(|| lesson::CORRECTED_LINE.to_owned()),
         button: is_found.then(done).or_else(|| answer.map(reveal)),
     }
 }

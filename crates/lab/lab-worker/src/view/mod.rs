@@ -10,7 +10,7 @@ pub(crate) mod search;
 mod server;
 
 use i18n::{Arg, Message};
-use lab::{Program, Refusal, UnreadableRun};
+use lab::{Program, ReadRunError, Refusal};
 use lab_protocol::{
     Command,
     view::{Button, FileStatus, Page, Quote, Status, Step, Text, View},
@@ -24,36 +24,38 @@ use crate::{
 
 pub(crate) fn view(state: &State) -> View {
     let page = match (&state.build, state.shown.as_ref(), &state.servers) {
-        (_, Some(shown), _) => Page::Run(Box::new(run::run(state, shown))),
-        (Some(build), None, Some(servers)) => Page::Run(Box::new(run::servers(build, servers))),
-        (Some(build), None, None) => Page::Tests(Box::new(search::tests(state, build))),
+        (_, Some(shown), _) => Page::Run(Box::new(run::run_view(state, shown))),
+        (Some(build), None, Some(servers)) => {
+            Page::Run(Box::new(run::servers_view(build, servers)))
+        }
+        (Some(build), None, None) => Page::Tests(Box::new(search::tests_view(state, build))),
         (None, None, _) => Page::Start,
     };
     let file = match &state.opening {
         Some(file) => Some(FileStatus::Opening(file.name.clone())),
-        None => state.failure.as_ref().map(failure),
+        None => state.failure.as_ref().map(failure_status),
     };
     View { file, page }
 }
 
-fn failure(failure: &Failure) -> FileStatus {
-    let about = |key, file: &String| tr(key, [("file", file.as_str().into())]);
+fn failure_status(failure: &Failure) -> FileStatus {
+    let with_file = |key, file: &String| tr(key, [("file", file.as_str().into())]);
     let (title, advice) = match failure {
         Failure::Refused(file, refusal) => match refusal {
-            Refusal::NoModule => (about("refused-no-module", file), t("refused-steps")),
-            Refusal::NoKit => (about("refused-no-kit", file), t("refused-steps")),
-            Refusal::OtherKit => (about("refused-other-kit", file), t("refused-again")),
+            Refusal::NoModule => (with_file("refused-no-module", file), t("refused-steps")),
+            Refusal::NoKit => (with_file("refused-no-kit", file), t("refused-steps")),
+            Refusal::OtherKit => (with_file("refused-other-kit", file), t("refused-again")),
             Refusal::Forbidden(name) => (
-                about("refused-forbidden", file),
+                with_file("refused-forbidden", file),
                 tr("refused-import", [("name", name.as_str().into())]),
             ),
         },
         Failure::BadRun(file, unreadable) => {
             let advice = match unreadable {
-                UnreadableRun::OtherVersion => "bad-run-version",
-                UnreadableRun::Damaged => "bad-run-damaged",
+                ReadRunError::OtherVersion => "bad-run-version",
+                ReadRunError::Corrupt => "bad-run-damaged",
             };
-            (about("bad-run", file), t(advice))
+            (with_file("bad-run", file), t(advice))
         }
         Failure::NoWorker(reason) => (
             t("no-worker"),
@@ -98,7 +100,7 @@ fn status((state, icon): (&'static str, &'static str), name: Text, summary: Text
     }
 }
 
-fn event(title: Text, us: Option<u64>, server: Option<u32>) -> Step {
+fn new_step(title: Text, us: Option<u64>, server: Option<u32>) -> Step {
     Step {
         title,
         us,
@@ -111,14 +113,14 @@ fn event(title: Text, us: Option<u64>, server: Option<u32>) -> Step {
     }
 }
 
-fn location(code: &Code) -> String {
+fn format_location(code: &Code) -> String {
     format!("{}:{}", code.file, code.line)
 }
 
 /// The line of `code`, with `around` lines before and after it.
 fn quote(program: &Program, code: &Code, label: impl Into<Text>, around: u32) -> Quote {
     Quote {
-        location: (code.line > 0).then(|| location(code)),
+        location: (code.line > 0).then(|| format_location(code)),
         label: label.into(),
         lines: source::quote(program, code, around),
     }

@@ -7,38 +7,38 @@ use lab_protocol::{
     view::{Button, Card, Output, Panel, Remark, Run, RunKind, Step, Text},
 };
 use log_check::{LoggedMoment, LoggedRun};
-use trace::{Code, STORES_MAX};
+use trace::{Code, MAX_STORES};
 
 use super::{
-    button, client::client, count, disk::disk, event, evidence, faults::faults, lesson::listing,
-    quote, search, server, server_name, t, tr,
+    button, client::client_panel, count, disk::disk_panel, evidence, faults::faults_panel,
+    lesson::listing_panel, new_step, quote, search, server, server_name, t, tr,
 };
 use crate::{
     lesson::Lesson,
-    state::{Build, Shown, State, id},
+    state::{Build, ShownRun, State, schedule_id},
     steps,
 };
 
 /// Source lines shown before and after the line of an expanded step.
-const AROUND: u32 = 3;
+const CONTEXT_LINES: u32 = 3;
 /// Lines of output shown before and after the selected moment.
-const BEFORE: usize = 14;
-const AFTER: usize = 4;
+const OUTPUT_LINES_BEFORE: usize = 14;
+const OUTPUT_LINES_AFTER: usize = 4;
 
-pub(super) fn run(state: &State, shown: &Shown) -> Run {
+pub(super) fn run_view(state: &State, shown: &ShownRun) -> Run {
     let program = match (&shown.saved, &state.build) {
         (Some(saved), _) => &*saved.program,
         (None, Some(build)) => &*build.program,
         (None, None) => &Program::default(),
     };
     match (&shown.log, &shown.lesson) {
-        (Some(log), _) => logged(shown, log),
-        (None, Some(progress)) => lesson(shown, program, progress),
-        (None, None) => test_run(state, shown, program),
+        (Some(log), _) => logged_run_view(shown, log),
+        (None, Some(progress)) => lesson_view(shown, program, progress),
+        (None, None) => test_run_view(state, shown, program),
     }
 }
 
-fn card(tone: Option<&'static str>, label: Option<Text>, title: Text) -> Card {
+fn new_card(tone: Option<&'static str>, label: Option<Text>, title: Text) -> Card {
     Card {
         tone: tone.map(Into::into),
         label,
@@ -53,10 +53,10 @@ fn card(tone: Option<&'static str>, label: Option<Text>, title: Text) -> Card {
     }
 }
 
-fn page(kind: RunKind, shown: &Shown, card: Card, panels: Vec<Option<Panel>>) -> Run {
+fn base_view(kind: RunKind, shown: &ShownRun, card: Card, panels: Vec<Option<Panel>>) -> Run {
     let unsaved = |server| {
         let values = shown.fields.saved(server, shown.stage_us?);
-        (!values.is_empty()).then(|| (server, values.iter().map(evidence::saved).collect()))
+        (!values.is_empty()).then(|| (server, values.iter().map(evidence::saved_span).collect()))
     };
     let can_ask = kind != RunKind::Log && shown.stage_us.is_some();
     Run {
@@ -65,8 +65,8 @@ fn page(kind: RunKind, shown: &Shown, card: Card, panels: Vec<Option<Panel>>) ->
         search: Vec::new(),
         card,
         panels: panels.into_iter().flatten().collect(),
-        asked_server: shown.server.filter(|_| can_ask),
-        unsaved: (0..STORES_MAX).filter_map(unsaved).collect(),
+        why_server: shown.server.filter(|_| can_ask),
+        unsaved: (0..MAX_STORES).filter_map(unsaved).collect(),
     }
 }
 
@@ -75,30 +75,30 @@ fn search_state(build: &Build) -> Vec<Text> {
     vec![search::title(search).into(), search::time_left(search)]
 }
 
-fn test_run(state: &State, shown: &Shown, program: &Program) -> Run {
+fn test_run_view(state: &State, shown: &ShownRun, program: &Program) -> Run {
     let card = test_card(state, shown, program);
     let selected = card.steps.iter().find(|step| step.is_selected);
     let at = shown.stage_us.or_else(|| selected?.us);
     let is_own = shown.saved.is_none();
     let panels = vec![
-        server::answer(shown, program),
-        client(program, shown),
-        disk(shown),
-        server::fields(shown),
-        faults(shown, program),
+        server::answer_panel(shown, program),
+        client_panel(program, shown),
+        disk_panel(shown),
+        server::fields_panel(shown),
+        faults_panel(shown, program),
         // A saved run rarely includes output, and the reader cannot rebuild its program.
-        (is_own || !shown.output.is_empty()).then(|| output(shown, at)),
+        (is_own || !shown.output.is_empty()).then(|| output_panel(shown, at)),
         is_own.then_some(Panel::Reload),
         (shown.bytes_read > Some(0)).then_some(Panel::Save),
     ];
     let build = state.build.as_ref().filter(|_| is_own);
     Run {
         search: build.map(search_state).unwrap_or_default(),
-        ..page(RunKind::Test, shown, card, panels)
+        ..base_view(RunKind::Test, shown, card, panels)
     }
 }
 
-fn test_card(state: &State, shown: &Shown, program: &Program) -> Card {
+fn test_card(state: &State, shown: &ShownRun, program: &Program) -> Card {
     let name = [
         ("test", state.test_name().unwrap_or_default().into()),
         ("number", Arg::Number(shown.schedule.number.into())),
@@ -111,30 +111,30 @@ fn test_card(state: &State, shown: &Shown, program: &Program) -> Card {
         (None, Some(_)) => (t("run-plain"), Some("is-live")),
         (None, None) => (t("run-again"), None),
     };
-    let steps = explanation(shown, Some(program));
+    let steps = explanation_steps(shown, Some(program));
     let last_us = steps.iter().rev().find_map(|step| step.us);
     let is_staged = shown.stage_us.is_some();
     let advice = match cause {
         // The steps already contain this information.
-        None | Some(Cause::Crash(Crash::Panic { .. } | Crash::NoEnd(_))) => None,
+        None | Some(Cause::Crash(Crash::Panic { .. } | Crash::Timeout(_))) => None,
         Some(cause) => Some(cause.detail().into()),
     };
     Card {
-        ending: ending(state, shown, last_us),
+        ending: ending_remark(state, shown, last_us),
         can_play: is_staged && last_us.is_some(),
-        buttons: other_runs(state),
-        is_taken_over: shown.is_by_hand,
+        buttons: other_run_buttons(state),
+        is_taken_over: shown.is_taken_over,
         advice,
         steps,
         notes: Vec::from_iter(
             (is_staged && !shown.schedule.has_delays()).then(|| t("run-no-time")),
         ),
-        ..card(tone, Some(tr("run-of", name)), title)
+        ..new_card(tone, Some(tr("run-of", name)), title)
     }
 }
 
 /// The steps that led to the bug. Source lines are included only if `program` is given.
-fn explanation(shown: &Shown, program: Option<&Program>) -> Vec<Step> {
+fn explanation_steps(shown: &ShownRun, program: Option<&Program>) -> Vec<Step> {
     let Some(cause) = &shown.cause else {
         return Vec::new();
     };
@@ -142,12 +142,12 @@ fn explanation(shown: &Shown, program: Option<&Program>) -> Vec<Step> {
     let selected = match shown.stage_us {
         // The stage may be between two steps, or before the first one.
         Some(now) => steps.iter().rposition(|step| step.us == Some(now)),
-        None => steps::first(&steps, cause),
+        None => steps::initial_step(&steps, cause),
     };
     let step = |(nth, step): (usize, steps::Step)| {
         let is_selected = Some(nth) == selected;
         let is_expanded = is_selected || step.code.as_ref() == cause.code();
-        let around = if is_expanded { AROUND } else { 0 };
+        let around = if is_expanded { CONTEXT_LINES } else { 0 };
         let code = program.zip(step.code.as_ref());
         let facts = step
             .moment
@@ -155,15 +155,15 @@ fn explanation(shown: &Shown, program: Option<&Program>) -> Vec<Step> {
         Step {
             is_proof: step.is_proof,
             is_selected,
-            evidence: facts.map(|facts| evidence::evidence(facts, step.us.unwrap_or(0))),
-            quote: code.map(|(program, code)| quote(program, code, function(code), around)),
-            ..event(step.title, step.us, step.server)
+            evidence: facts.map(|facts| evidence::evidence_view(facts, step.us.unwrap_or(0))),
+            quote: code.map(|(program, code)| quote(program, code, function_label(code), around)),
+            ..new_step(step.title, step.us, step.server)
         }
     };
     steps.into_iter().enumerate().map(step).collect()
 }
 
-fn function(code: &Code) -> Text {
+fn function_label(code: &Code) -> Text {
     let name = Text::from(code.function.as_str());
     if code.callers.is_empty() {
         return name;
@@ -172,13 +172,13 @@ fn function(code: &Code) -> Text {
     Arg::join("pair-comma", [name, callers])
 }
 
-fn other_runs(state: &State) -> Vec<Button> {
-    let shorter = state.shorter().map(|(length, schedule)| {
+fn other_run_buttons(state: &State) -> Vec<Button> {
+    let shorter = state.shorter_run().map(|(length, schedule)| {
         let length = [
-            ("time", short_time(length.ms).into()),
+            ("time", format_short_duration(length.ms).into()),
             ("count", count(length.faults)),
         ];
-        let show = Command::Show(id(schedule));
+        let show = Command::Show(schedule_id(schedule));
         button("own-shorter", "earlier", tr("run-shorter", length), show)
     });
     let next = state.next_failure();
@@ -187,11 +187,11 @@ fn other_runs(state: &State) -> Vec<Button> {
 }
 
 /// How the test ended, and how long after the last step.
-fn ending(state: &State, shown: &Shown, last_us: Option<u64>) -> Option<Remark> {
+fn ending_remark(state: &State, shown: &ShownRun, last_us: Option<u64>) -> Option<Remark> {
     let (text, output) = match &shown.result {
         // The search has kept the test's message from the first run.
         None => {
-            let bug = state.bug_of(shown.schedule);
+            let bug = state.find_bug(shown.schedule);
             let bug = bug.filter(|bug| bug.first == shown.schedule)?;
             (None, Some(bug.reason.clone()?))
         }
@@ -200,7 +200,8 @@ fn ending(state: &State, shown: &Shown, last_us: Option<u64>) -> Option<Remark> 
         }
         Some(result) => {
             let later = last_us.map(|us| result.virtual_ms.saturating_sub(us / 1_000));
-            let stops = later.map(|ms| tr("run-stops", [("time", short_time(ms).into())]));
+            let stops =
+                later.map(|ms| tr("run-stops", [("time", format_short_duration(ms).into())]));
             let text = stops.unwrap_or_else(|| t("run-fails"));
             (Some(text), Some(result.reason.clone()?))
         }
@@ -208,24 +209,25 @@ fn ending(state: &State, shown: &Shown, last_us: Option<u64>) -> Option<Remark> 
     Some(Remark { text, output })
 }
 
-fn short_time(ms: u64) -> Message {
+fn format_short_duration(ms: u64) -> Message {
     match ms {
         0..2_000 => Message::new("time-ms").with("count", Arg::Count(ms)),
-        _ => search::time(ms),
+        _ => search::format_duration(ms),
     }
 }
 
 /// What the program printed around a moment, or at its end.
-fn output(shown: &Shown, us: Option<u64>) -> Panel {
+fn output_panel(shown: &ShownRun, us: Option<u64>) -> Panel {
     let all = &shown.output;
     let now = us.map_or(all.len(), |at| all.partition_point(|(us, _)| *us <= at));
-    let near = &all[now.saturating_sub(BEFORE)..(now + AFTER).min(all.len())];
+    let near =
+        &all[now.saturating_sub(OUTPUT_LINES_BEFORE)..(now + OUTPUT_LINES_AFTER).min(all.len())];
     let lines = shown.bytes_read.map(|_| near.to_vec());
     Panel::Output(Output { us, lines })
 }
 
 /// Servers without a test.
-pub(super) fn servers(build: &Build, shown: &Shown) -> Run {
+pub(super) fn servers_view(build: &Build, shown: &ShownRun) -> Run {
     let (title, more) = match build.program.is_tinykv() {
         true => ("stores-title", "stores-title-more"),
         false => ("hand-title", "hand-title-more"),
@@ -235,52 +237,56 @@ pub(super) fn servers(build: &Build, shown: &Shown) -> Run {
             text: Some(t(more)),
             output: None,
         }),
-        ..card(Some("is-live"), None, t(title))
+        ..new_card(Some("is-live"), None, t(title))
     };
     let panels = vec![
-        server::answer(shown, &build.program),
-        client(&build.program, shown),
-        disk(shown),
-        server::fields(shown),
-        Some(output(shown, shown.stage_us)),
+        server::answer_panel(shown, &build.program),
+        client_panel(&build.program, shown),
+        disk_panel(shown),
+        server::fields_panel(shown),
+        Some(output_panel(shown, shown.stage_us)),
     ];
     Run {
         search: search_state(build),
-        ..page(RunKind::Servers, shown, card, panels)
+        ..base_view(RunKind::Servers, shown, card, panels)
     }
 }
 
 /// The lesson *Find the line*. It quotes no code that would give the answer away.
-fn lesson(shown: &Shown, program: &Program, lesson: &Lesson) -> Run {
+fn lesson_view(shown: &ShownRun, program: &Program, lesson: &Lesson) -> Run {
     let title = shown.cause.as_ref().map(|cause| cause.title().into());
     let title = title.unwrap_or_else(|| t("run-plain"));
     let card = Card {
         can_play: true,
         advice: Some(t("find-task")),
-        steps: explanation(shown, None),
-        ..card(None, Some(t("find-label")), title)
+        steps: explanation_steps(shown, None),
+        ..new_card(None, Some(t("find-label")), title)
     };
     let panels = vec![
-        server::answer(shown, &Program::default()),
-        Some(listing(program, lesson)),
-        faults(shown, program),
+        server::answer_panel(shown, &Program::default()),
+        Some(listing_panel(program, lesson)),
+        faults_panel(shown, program),
     ];
-    page(RunKind::Lesson, shown, card, panels)
+    base_view(RunKind::Lesson, shown, card, panels)
 }
 
 /// The run that was reconstructed from a log.
-fn logged(shown: &Shown, log: &LoggedRun) -> Run {
-    let step = |one: &LoggedMoment| {
+fn logged_run_view(shown: &ShownRun, log: &LoggedRun) -> Run {
+    let step = |moment: &LoggedMoment| {
         let values = [
-            ("server", server_name(one.server).into()),
-            ("line", one.quote.line.to_string().into()),
+            ("server", server_name(moment.server).into()),
+            ("line", moment.quote.line.to_string().into()),
         ];
-        let title = [tr("logged-line", values), one.quote.file.as_str().into()];
+        let title = [tr("logged-line", values), moment.quote.file.as_str().into()];
         Step {
             is_proof: true,
-            is_selected: one.us.is_some() && one.us == shown.stage_us,
-            lines: vec![one.quote.text.clone()],
-            ..event(Arg::join("pair-space", title), one.us, Some(one.server))
+            is_selected: moment.us.is_some() && moment.us == shown.stage_us,
+            lines: vec![moment.quote.text.clone()],
+            ..new_step(
+                Arg::join("pair-space", title),
+                moment.us,
+                Some(moment.server),
+            )
         }
     };
     let name = |(number, name): (u32, &String)| format!("S{number} = {name}");
@@ -296,7 +302,7 @@ fn logged(shown: &Shown, log: &LoggedRun) -> Run {
         advice: log.advice.clone().map(Into::into),
         steps: log.moments.iter().map(step).collect(),
         notes: notes.into_iter().flatten().collect(),
-        ..card(tone, Some(t("logged-label")), log.title.clone().into())
+        ..new_card(tone, Some(t("logged-label")), log.title.clone().into())
     };
-    page(RunKind::Log, shown, card, vec![server::fields(shown)])
+    base_view(RunKind::Log, shown, card, vec![server::fields_panel(shown)])
 }

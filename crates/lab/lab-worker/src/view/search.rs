@@ -9,20 +9,20 @@ use lab_protocol::{
 
 use super::{button, count, quote, status, t, tr};
 use crate::{
-    state::{Build, Fate, OldBug, Part, Search, State, id, parts, short_name},
+    state::{BugStatus, Build, OldBug, Part, Search, State, parts, schedule_id, short_name},
     update::MORE_RUNS,
 };
 
 /// Number of schedules and tests shown per bug until the user expands the list.
-const SCHEDULES: usize = 4;
-const TESTS: usize = 3;
+const MAX_SCHEDULES_SHOWN: usize = 4;
+const MAX_TESTS_SHOWN: usize = 3;
 /// Number of blocked goroutines shown for a deadlock.
-const WAITING: usize = 2;
+const MAX_GOROUTINES_SHOWN: usize = 2;
 
-pub(super) fn tests(state: &State, build: &Build) -> Tests {
+pub(super) fn tests_view(state: &State, build: &Build) -> Tests {
     let (search, program) = (&build.search, &build.program);
     let progress = &search.progress;
-    let has_inconclusive = progress.tests.iter().any(|count| count.unclear > 0);
+    let has_inconclusive = progress.tests.iter().any(|count| count.inconclusive > 0);
     let notes = [
         program.is_tinykv().then(|| t("tinykv-files")),
         has_inconclusive.then(|| t("inconclusive-explained")),
@@ -31,27 +31,34 @@ pub(super) fn tests(state: &State, build: &Build) -> Tests {
         ("file", build.file.name.as_str().into()),
         ("time", build.file.time.as_str().into()),
     ];
-    let bugs = progress.bugs.iter().map(|one| bug(state, build, one));
+    let bugs = progress.bugs.iter().map(|one| bug_view(state, build, one));
     Tests {
         title: title(search).into(),
-        subtitle: (progress.virtual_ms > 0)
-            .then(|| tr("tests-time", [("time", time(progress.virtual_ms).into())])),
+        subtitle: (progress.virtual_ms > 0).then(|| {
+            tr(
+                "tests-time",
+                [("time", format_duration(progress.virtual_ms).into())],
+            )
+        }),
         progress: (progress.runs, progress.planned),
         time_left: time_left(search),
-        control: control(search),
+        control: control_button(search),
         is_memory_full: search.is_memory_full,
-        earlier: build.old_bugs().iter().map(old_bug).collect(),
+        earlier: build.old_bugs().iter().map(old_bug_status).collect(),
         bugs: bugs.collect(),
         heading: tr("all-tests", [("count", program.tests.len().into())]),
         notes: notes.into_iter().flatten().collect(),
-        parts: parts(program).iter().map(|one| part(build, one)).collect(),
-        can_start_servers: program.hand,
+        parts: parts(program)
+            .iter()
+            .map(|one| part_view(build, one))
+            .collect(),
+        can_start_servers: program.is_interactive,
         file: tr("file-built", file),
     }
 }
 
 /// A duration in its largest unit, rounded.
-pub(crate) fn time(ms: u64) -> Message {
+pub(crate) fn format_duration(ms: u64) -> Message {
     let seconds = ms.div_ceil(1_000);
     let (key, count) = match seconds {
         0..120 => ("time-seconds", seconds),
@@ -83,16 +90,16 @@ pub(crate) fn title(search: &Search) -> Message {
 
 /// The remaining time, or that the search is stopped. Empty before the first result.
 pub(super) fn time_left(search: &Search) -> Text {
-    match search.left_ms() {
+    match search.remaining_ms() {
         _ if search.is_done() => "".into(),
         _ if !search.is_running => t("tests-stopped"),
         _ if search.progress.is_shortening => t("tests-shorter"),
-        Some(ms) => tr("tests-left", [("time", time(ms).into())]),
+        Some(ms) => tr("tests-left", [("time", format_duration(ms).into())]),
         None => "".into(),
     }
 }
 
-fn control(search: &Search) -> Button {
+fn control_button(search: &Search) -> Button {
     if search.is_running {
         button("own-stop", "pause", t("tests-stop"), Command::Stop)
     } else if search.is_done() {
@@ -103,25 +110,25 @@ fn control(search: &Search) -> Button {
     }
 }
 
-fn old_bug(old: &OldBug<'_>) -> Status {
+fn old_bug_status(old: &OldBug<'_>) -> Status {
     let of_all = |key, some: usize| tr(key, [("count", some.into()), ("all", old.runs.into())]);
-    let (style, summary) = match old.fate {
-        Fate::Open => (("open", "hourglass"), t("earlier-open")),
-        Fate::Gone => (("gone", "check"), of_all("earlier-gone", old.runs)),
-        Fate::Inconclusive(runs) => (
+    let (style, summary) = match old.status {
+        BugStatus::Pending => (("open", "hourglass"), t("earlier-open")),
+        BugStatus::Fixed => (("gone", "check"), of_all("earlier-gone", old.runs)),
+        BugStatus::Inconclusive(runs) => (
             ("inconclusive", "help"),
             of_all("earlier-inconclusive", runs),
         ),
-        Fate::Stays(runs) => (("stays", "x"), of_all("earlier-stays", runs)),
+        BugStatus::Failing(runs) => (("stays", "x"), of_all("earlier-stays", runs)),
     };
     status(style, old.bug.cause.kind().into(), summary)
 }
 
 /// The visible items of a list, and the button that shows the others.
-fn folded<'a, T>(state: &State, fold: Fold, items: &'a [T]) -> (&'a [T], Option<Button>) {
+fn visible_items<'a, T>(state: &State, fold: Fold, items: &'a [T]) -> (&'a [T], Option<Button>) {
     let (limit, key) = match fold {
-        Fold::Tests(_) => (TESTS, "more-tests"),
-        Fold::Schedules(..) => (SCHEDULES, "more-schedules"),
+        Fold::Tests(_) => (MAX_TESTS_SHOWN, "more-tests"),
+        Fold::Schedules(..) => (MAX_SCHEDULES_SHOWN, "more-schedules"),
     };
     if items.len() <= limit || state.unfolded.contains(&fold) {
         return (items, None);
@@ -131,14 +138,21 @@ fn folded<'a, T>(state: &State, fold: Fold, items: &'a [T]) -> (&'a [T], Option<
     (&items[..limit], Some(more))
 }
 
-fn bug(state: &State, build: &Build, bug: &Bug) -> view::Bug {
+fn bug_view(state: &State, build: &Build, bug: &Bug) -> view::Bug {
     let (cause, program) = (&bug.cause, &build.program);
     let line = cause.code();
     let line = line.map(|code| quote(program, code, code.function.as_str(), 0));
     let (quotes, detail) = match cause {
-        Cause::Crash(Crash::NoEnd(waiting)) if !waiting.is_empty() => {
+        Cause::Crash(Crash::Timeout(waiting)) if !waiting.is_empty() => {
             let waits = |one: &Waiting| quote(program, &one.code, one.title(), 0);
-            (waiting.iter().take(WAITING).map(waits).collect(), None)
+            (
+                waiting
+                    .iter()
+                    .take(MAX_GOROUTINES_SHOWN)
+                    .map(waits)
+                    .collect(),
+                None,
+            )
         }
         // The message of the test or of Go follows instead.
         Cause::Rule(_) | Cause::Crash(Crash::Panic { .. }) => (Vec::from_iter(line), None),
@@ -149,12 +163,14 @@ fn bug(state: &State, build: &Build, bug: &Bug) -> view::Bug {
         text: matches!(cause, Cause::Rule(_)).then(|| t("bug-later")),
         output: Some(reason),
     });
-    let (tests, more) = folded(state, Fold::Tests(id(bug.first)), &bug.tests);
-    let tests = tests.iter().map(|of| bug_test(state, build, bug, of));
+    let (tests, more) = visible_items(state, Fold::Tests(schedule_id(bug.first)), &bug.tests);
+    let tests = tests
+        .iter()
+        .map(|bug_test| bug_test_view(state, build, bug, bug_test));
     view::Bug {
         key: format!("{}-{}", bug.first.test, bug.first.number),
         title: cause.kind().into(),
-        watch: Command::Show(id(bug.shortest.1)),
+        watch: Command::Show(schedule_id(bug.shortest.1)),
         quotes,
         detail,
         reason,
@@ -168,9 +184,12 @@ fn test_count(build: &Build, test: usize) -> TestCount {
     counts.get(test).copied().unwrap_or_default()
 }
 
-fn bug_test(state: &State, build: &Build, bug: &Bug, of: &BugTest) -> view::BugTest {
-    let index = usize::from(of.test);
-    let (key, runs) = match (of.runs.saturating_sub(of.passed), of.passed) {
+fn bug_test_view(state: &State, build: &Build, bug: &Bug, bug_test: &BugTest) -> view::BugTest {
+    let index = usize::from(bug_test.test);
+    let (key, runs) = match (
+        bug_test.runs.saturating_sub(bug_test.passed),
+        bug_test.passed,
+    ) {
         (failed, 0) => ("bug-fails", failed),
         (0, passed) => ("bug-breaks", passed),
         (failed, _) => ("bug-both", failed),
@@ -178,12 +197,12 @@ fn bug_test(state: &State, build: &Build, bug: &Bug, of: &BugTest) -> view::BugT
     let counts = [
         ("count", count(runs)),
         ("all", count(test_count(build, index).runs())),
-        ("passed", count(of.passed)),
+        ("passed", count(bug_test.passed)),
     ];
-    let fold = Fold::Schedules(id(bug.first), of.test);
-    let (schedules, more) = folded(state, fold, &of.schedules);
+    let fold = Fold::Schedules(schedule_id(bug.first), bug_test.test);
+    let (schedules, more) = visible_items(state, fold, &bug_test.schedules);
     view::BugTest {
-        test: of.test,
+        test: bug_test.test,
         name: build.program.tests.get(index).cloned().unwrap_or_default(),
         summary: tr(key, counts),
         schedules: schedules.to_vec(),
@@ -191,9 +210,9 @@ fn bug_test(state: &State, build: &Build, bug: &Bug, of: &BugTest) -> view::BugT
     }
 }
 
-fn part(build: &Build, part: &Part) -> view::Part {
+fn part_view(build: &Build, part: &Part) -> view::Part {
     let counts = || part.tests.iter().map(|test| test_count(build, *test));
-    let verdict = Verdict::of_all(counts().map(TestCount::verdict));
+    let verdict = Verdict::combine(counts().map(TestCount::verdict));
     let key = match verdict {
         Verdict::Passed => "part-passes",
         Verdict::NotRun => "part-not-run",
@@ -204,9 +223,11 @@ fn part(build: &Build, part: &Part) -> view::Part {
     let all = part.tests.len();
     let summary = tr(key, [("count", matching.into()), ("all", all.into())]);
     let names = part.tests.iter().map(|test| &build.program.tests[*test]);
-    let tests = names.zip(counts()).map(|(name, runs)| test(name, runs));
+    let tests = names
+        .zip(counts())
+        .map(|(name, runs)| test_view(name, runs));
     view::Part {
-        status: status(style(verdict), part.name.as_str().into(), summary),
+        status: status(verdict_style(verdict), part.name.as_str().into(), summary),
         title: part.title.map(t),
         needs_attention: verdict >= Verdict::Inconclusive,
         tests: tests.collect(),
@@ -214,7 +235,7 @@ fn part(build: &Build, part: &Part) -> view::Part {
 }
 
 /// The state and the icon of a verdict.
-const fn style(verdict: Verdict) -> (&'static str, &'static str) {
+const fn verdict_style(verdict: Verdict) -> (&'static str, &'static str) {
     match verdict {
         Verdict::Passed => ("passed", "check"),
         Verdict::NotRun => ("open", "hourglass"),
@@ -223,20 +244,22 @@ const fn style(verdict: Verdict) -> (&'static str, &'static str) {
     }
 }
 
-fn test(name: &str, runs: TestCount) -> view::Test {
+fn test_view(name: &str, runs: TestCount) -> view::Test {
     let counted = |key, runs| tr(key, [("count", count(runs))]);
     let verdict = runs.verdict();
     let summary = match verdict {
         Verdict::NotRun => t("test-waits"),
         Verdict::Inconclusive => t("test-inconclusive"),
-        Verdict::Passed if runs.unclear > 0 => counted("test-passes-partly", runs.unclear),
+        Verdict::Passed if runs.inconclusive > 0 => {
+            counted("test-passes-partly", runs.inconclusive)
+        }
         Verdict::Passed => t("test-passes"),
         Verdict::Failed if runs.failed == 0 => counted("test-breaks", runs.broken),
         Verdict::Failed => counted("test-fails", runs.failed),
     };
     view::Test {
-        status: status(style(verdict), short_name(name).into(), summary),
-        icon_suffices: verdict == Verdict::Passed && runs.unclear == 0,
+        status: status(verdict_style(verdict), short_name(name).into(), summary),
+        icon_suffices: verdict == Verdict::Passed && runs.inconclusive == 0,
         passed: runs.passed,
     }
 }

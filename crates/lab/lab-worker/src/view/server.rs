@@ -4,18 +4,18 @@ use lab::Program;
 use lab_protocol::view::{Answer, Field, Fields, Panel, Step};
 use log_check::trace::{LogEntry, ServerField, why::Reason};
 
-use super::{event, location, quote};
-use crate::state::Shown;
+use super::{format_location, new_step, quote};
+use crate::state::ShownRun;
 
 /// Maximum number of log entries shown.
-const ENTRIES: u64 = 6;
+const MAX_ENTRIES: u64 = 6;
 
-pub(super) fn fields(shown: &Shown) -> Option<Panel> {
+pub(super) fn fields_panel(shown: &ShownRun) -> Option<Panel> {
     let (server, now) = shown.server.zip(shown.stage_us)?;
     let field = |field: ServerField| Field {
         name: field.name,
         value: field.value,
-        location: field.code.as_ref().map(location),
+        location: field.code.as_ref().map(format_location),
         since_us: field.since_us,
     };
     let entry = |entry: LogEntry| {
@@ -23,7 +23,7 @@ pub(super) fn fields(shown: &Shown) -> Option<Panel> {
         (format!("{} T{}", entry.index, entry.term), command)
     };
     let fields = shown.fields.at(server, now);
-    let entries = shown.fields.entries(server, now, ENTRIES);
+    let entries = shown.fields.entries(server, now, MAX_ENTRIES);
     (!fields.is_empty()).then(|| {
         Panel::Fields(Fields {
             server,
@@ -33,7 +33,7 @@ pub(super) fn fields(shown: &Shown) -> Option<Panel> {
     })
 }
 
-pub(super) fn answer(shown: &Shown, program: &Program) -> Option<Panel> {
+pub(super) fn answer_panel(shown: &ShownRun, program: &Program) -> Option<Panel> {
     let (us, answer) = shown.why.as_ref()?;
     let reason = |reason: &Reason| {
         let (title, code) = (reason.sentence.clone().into(), reason.code.as_ref());
@@ -41,7 +41,7 @@ pub(super) fn answer(shown: &Shown, program: &Program) -> Option<Panel> {
             is_selected: Some(reason.us) == shown.stage_us,
             quote: code.map(|code| quote(program, code, code.function.as_str(), 0)),
             lines: reason.evidence.clone(),
-            ..event(title, Some(reason.us), Some(reason.store))
+            ..new_step(title, Some(reason.us), Some(reason.store))
         }
     };
     Some(Panel::Answer(Answer {

@@ -8,9 +8,9 @@ use types::action::Action;
 use crate::stores::operation;
 
 /// Maximum command length in bytes.
-pub const COMMAND_MAX: usize = 100;
+pub const MAX_COMMAND_LEN: usize = 100;
 /// Maximum message delay in microseconds.
-const DELAY_US_MAX: u32 = 600_000_000;
+const MAX_DELAY_US: u32 = 600_000_000;
 
 /// An order for the servers, which are numbered as in the lab.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -59,33 +59,33 @@ pub enum MessageOrder {
 
 /// Why an order was rejected.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-pub enum RefusedOrder {
+pub enum OrderError {
     /// The run has not reached the takeover time.
-    #[error("a test still uses these servers; wait until the run has come to your moment")]
-    OfTest,
+    #[error("the test still controls the servers; wait for the takeover")]
+    TestInControl,
     /// The run has ended.
-    #[error("this run has ended; go back, or begin again")]
+    #[error("this run has ended; rewind or restart it")]
     Ended,
     /// There is no such server.
     #[error("there is no S{0}")]
     NoSuchServer(u32),
     /// The server is already running.
-    #[error("S{0} is running already")]
-    IsUp(u32),
+    #[error("S{0} is already running")]
+    AlreadyRunning(u32),
     /// The server is down.
     #[error("S{0} is not running; start it first")]
-    IsDown(u32),
+    NotRunning(u32),
     /// The command is empty, too long, or has several lines.
-    #[error("a command has 1 to {COMMAND_MAX} bytes in one line, not {bytes}")]
+    #[error("a command must be one line of 1 to {MAX_COMMAND_LEN} bytes, got {bytes}")]
     BadCommand {
         /// The length of the command.
         bytes: u64,
     },
     /// TinyKV does not support this operation.
-    #[error("a TinyKV cannot do that")]
-    NoOperation,
+    #[error("not supported by TinyKV")]
+    Unsupported,
     /// The delay is too long.
-    #[error("a message can be delayed by at most {} s, not {ms} ms", DELAY_US_MAX / 1_000_000)]
+    #[error("a message can be delayed by at most {} s, not {ms} ms", MAX_DELAY_US / 1_000_000)]
     BadDelay {
         /// The requested delay.
         ms: u64,
@@ -98,39 +98,40 @@ impl Order {
     /// # Errors
     ///
     /// Fails if TinyKV cannot execute the action.
-    pub fn operation(action: &Action) -> Result<Self, RefusedOrder> {
-        operation::text(action).map(Self::Operation)
+    pub fn operation(action: &Action) -> Result<Self, OrderError> {
+        operation::encode(action).map(Self::Operation)
     }
 
     /// Validates the order. `is_up` indicates which servers are running.
-    pub(super) fn check(&self, is_up: &[bool]) -> Result<(), RefusedOrder> {
-        let runs = |server: u32| {
+    pub(super) fn check(&self, is_up: &[bool]) -> Result<(), OrderError> {
+        let is_running = |server: u32| {
             let known = usize::try_from(server).ok().and_then(|nth| is_up.get(nth));
-            known.copied().ok_or(RefusedOrder::NoSuchServer(server))
+            known.copied().ok_or(OrderError::NoSuchServer(server))
         };
         match self {
-            Self::Cut(ways) => ways
+            Self::Cut(links) => links
                 .iter()
-                .try_for_each(|(from, to)| runs(*from).and(runs(*to)).map(drop)),
-            Self::Start(server) if runs(*server)? => Err(RefusedOrder::IsUp(*server)),
+                .try_for_each(|(from, to)| is_running(*from).and(is_running(*to)).map(drop)),
+            Self::Start(server) if is_running(*server)? => Err(OrderError::AlreadyRunning(*server)),
             Self::Crash(server)
             | Self::Command {
                 server: Some(server),
                 ..
-            } if !runs(*server)? => Err(RefusedOrder::IsDown(*server)),
+            } if !is_running(*server)? => Err(OrderError::NotRunning(*server)),
             Self::Command { text, .. }
-                if !(1..=COMMAND_MAX).contains(&text.len()) || text.contains(char::is_control) =>
+                if !(1..=MAX_COMMAND_LEN).contains(&text.len())
+                    || text.contains(char::is_control) =>
             {
                 let bytes = text.len() as u64;
-                Err(RefusedOrder::BadCommand { bytes })
+                Err(OrderError::BadCommand { bytes })
             }
             Self::Delay(us)
             | Self::Message {
                 order: MessageOrder::Delay(us),
                 ..
-            } if *us > DELAY_US_MAX => {
+            } if *us > MAX_DELAY_US => {
                 let ms = u64::from(us / 1_000);
-                Err(RefusedOrder::BadDelay { ms })
+                Err(OrderError::BadDelay { ms })
             }
             _ => Ok(()),
         }
@@ -139,16 +140,16 @@ impl Order {
     /// Encodes the order for the kit. `servers` is the cluster size.
     pub(super) fn lines(&self, servers: usize) -> String {
         match self {
-            Self::Cut(ways) => {
+            Self::Cut(links) => {
                 let mut lines = String::new();
                 let all = (0..).take(servers);
-                for way in all
+                for link in all
                     .clone()
                     .flat_map(|from| all.clone().map(move |to| (from, to)))
                 {
-                    let order = if ways.contains(&way) { "cut" } else { "mend" };
+                    let order = if links.contains(&link) { "cut" } else { "mend" };
                     // Writing to a `String` cannot fail.
-                    let _ = writeln!(lines, "{order} {} {}", way.0, way.1);
+                    let _ = writeln!(lines, "{order} {} {}", link.0, link.1);
                 }
                 lines
             }
@@ -160,7 +161,7 @@ impl Order {
             }
             Self::Operation(text) => format!("operation {text}"),
             Self::Delay(us) => format!("delay {us}"),
-            Self::Unreliable(yes) => format!("unreliable {}", u8::from(*yes)),
+            Self::Unreliable(enabled) => format!("unreliable {}", u8::from(*enabled)),
             Self::Message { request, order } => match order {
                 MessageOrder::Hold => format!("hold {request}"),
                 MessageOrder::Release => format!("release {request}"),
@@ -182,22 +183,22 @@ mod tests {
             server,
             text: text.to_owned(),
         };
-        let bad = |bytes| RefusedOrder::BadCommand { bytes };
+        let bad = |bytes| OrderError::BadCommand { bytes };
         for (order, error) in [
-            (Order::Crash(3), RefusedOrder::NoSuchServer(3)),
-            (Order::Crash(1), RefusedOrder::IsDown(1)),
-            (Order::Start(0), RefusedOrder::IsUp(0)),
+            (Order::Crash(3), OrderError::NoSuchServer(3)),
+            (Order::Crash(1), OrderError::NotRunning(1)),
+            (Order::Start(0), OrderError::AlreadyRunning(0)),
             (
                 Order::Cut(vec![(0, 1), (u32::MAX, 1)]),
-                RefusedOrder::NoSuchServer(u32::MAX),
+                OrderError::NoSuchServer(u32::MAX),
             ),
-            (command(Some(1), "7"), RefusedOrder::IsDown(1)),
+            (command(Some(1), "7"), OrderError::NotRunning(1)),
             (command(Some(0), "7\ncrash 0"), bad(9)),
             (command(None, ""), bad(0)),
             (command(None, &"7".repeat(101)), bad(101)),
             (
                 Order::Delay(u32::MAX),
-                RefusedOrder::BadDelay { ms: 4_294_967 },
+                OrderError::BadDelay { ms: 4_294_967 },
             ),
         ] {
             assert_eq!(order.check(&is_up), Err(error), "{order:?}");

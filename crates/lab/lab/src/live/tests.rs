@@ -2,7 +2,7 @@ use super::*;
 
 /// A fake machine with three servers that records the calls it receives.
 #[derive(Debug, Default)]
-struct Double {
+struct FakeMachine {
     now_us: u64,
     output: Vec<u8>,
     /// Lines to emit, with their times.
@@ -10,14 +10,14 @@ struct Double {
     steps: Vec<u32>,
 }
 
-impl Double {
+impl FakeMachine {
     fn write(&mut self, text: &str) {
         let line = format!("{{\"us\":{},{text}}}\n", self.now_us);
         self.output.extend(line.bytes());
     }
 }
 
-impl Machine for Double {
+impl Machine for FakeMachine {
     fn start(&mut self, settings: &Settings) {
         (self.now_us, self.output) = (0, Vec::new());
         self.output
@@ -46,7 +46,7 @@ impl Machine for Double {
     fn order(&mut self, lines: &str) -> Option<End> {
         self.write(&format!("\"order\":\"{}\"", lines.replace('\n', " ")));
         match lines.strip_prefix("crash ") {
-            Some("2") => return Some(End::MemoryFull),
+            Some("2") => return Some(End::MemoryLimit),
             Some(server) => self.write(&format!("\"kill\":{server},\"life\":1")),
             None => {}
         }
@@ -69,27 +69,27 @@ const SERVERS: Begin = Begin::Servers {
 };
 
 /// Runs until `us` and returns the new output.
-fn until(live: &mut Live<Double>, us: u64) -> String {
+fn run_until(live: &mut Live<FakeMachine>, us: u64) -> String {
     while live.now_us() < us && live.step() {}
-    String::from_utf8(live.take_lines()).expect("text")
+    String::from_utf8(live.take_lines()).expect("output should be UTF-8")
 }
 
 #[test]
 fn rewind_replays_orders_and_discards_later_ones() {
-    let mut live = Live::new(Double::default(), Program::default(), SERVERS);
-    let mut before = until(&mut live, 5_000);
+    let mut live = Live::new(FakeMachine::default(), Program::default(), SERVERS);
+    let mut before = run_until(&mut live, 5_000);
     assert_eq!(live.order(Order::Crash(0)), Ok(()));
-    before += &until(&mut live, 8_000);
-    assert_eq!(live.order(Order::Crash(0)), Err(RefusedOrder::IsDown(0)));
+    before += &run_until(&mut live, 8_000);
+    assert_eq!(live.order(Order::Crash(0)), Err(OrderError::NotRunning(0)));
     assert_eq!(live.order(Order::Start(0)), Ok(()));
-    before += &until(&mut live, 12_000);
+    before += &run_until(&mut live, 12_000);
     live.rewind(12_000);
-    assert_eq!(until(&mut live, 12_000), before);
+    assert_eq!(run_until(&mut live, 12_000), before);
     live.rewind(6_500);
-    let earlier = until(&mut live, 6_500);
+    let earlier = run_until(&mut live, 6_500);
     assert!(before.starts_with(&earlier) && earlier.contains("crash 0"));
     assert_eq!(live.order(Order::Delay(9)), Ok(()));
-    let other = until(&mut live, 12_000);
+    let other = run_until(&mut live, 12_000);
     assert!(
         other.contains("delay 9") && !other.contains("restart"),
         "{other}"
@@ -107,47 +107,47 @@ fn test_run_matches_search_until_takeover() {
         schedule,
         us: 250_000,
     };
-    let mut live = Live::new(Double::default(), program, begin);
-    let begin = until(&mut live, 200_000);
+    let mut live = Live::new(FakeMachine::default(), program, begin);
+    let begin = run_until(&mut live, 200_000);
     assert!(begin.contains("TestPersist3C"));
-    assert_eq!(live.order(Order::Crash(0)), Err(RefusedOrder::OfTest));
-    let lines = until(&mut live, 253_000);
+    assert_eq!(live.order(Order::Crash(0)), Err(OrderError::TestInControl));
+    let lines = run_until(&mut live, 253_000);
     let moment = lines.find("\"us\":250007,\"order\":\"take-over\"");
     assert!(live.is_taken_over() && moment.is_some(), "{lines}");
     assert_eq!(live.machine.steps[..4], [SLICE_US, SLICE_US, 49_986, 993]);
     live.rewind(100_000);
-    assert!(until(&mut live, 102_000).contains("\"us\":100007,\"order\":\"take-over\""));
+    assert!(run_until(&mut live, 102_000).contains("\"us\":100007,\"order\":\"take-over\""));
 }
 
 #[test]
 fn first_violation_stops_run() {
     let new = "\"id\":0,\"life\":1,\"term\":3,\"vote\":0,\"leads\":false,\"log\":[]";
     let old = "\"id\":0,\"life\":1,\"term\":2,\"vote\":0,\"leads\":false,\"log\":[]";
-    let double = Double {
+    let machine = FakeMachine {
         script: vec![(3_000, new), (5_000, old), (7_000, new)],
-        ..Double::default()
+        ..FakeMachine::default()
     };
-    let mut live = Live::new(double, Program::default(), SERVERS);
-    let lines = until(&mut live, 20_000);
+    let mut live = Live::new(machine, Program::default(), SERVERS);
+    let lines = run_until(&mut live, 20_000);
     let Some(Stopped::Broken { line, rule }) = live.stopped().cloned() else {
         panic!("{lines}");
     };
     assert!(live.now_us() < 9_000 && rule.moments.len() >= 2);
     // A state is checked once time advances.
     assert_eq!(lines.lines().count(), line);
-    live.ignore_broken_rule();
-    until(&mut live, 20_000);
+    live.ignore_violation();
+    run_until(&mut live, 20_000);
     assert_eq!(live.stopped(), None);
 }
 
 #[test]
 fn exited_program_rejects_orders() {
-    let mut live = Live::new(Double::default(), Program::default(), SERVERS);
-    until(&mut live, 2_000);
+    let mut live = Live::new(FakeMachine::default(), Program::default(), SERVERS);
+    run_until(&mut live, 2_000);
     assert_eq!(live.order(Order::Crash(2)), Ok(()));
-    let cause = Box::new(Cause::MemoryFull);
+    let cause = Box::new(Cause::MemoryLimit);
     assert_eq!(live.stopped(), Some(&Stopped::Ended(cause)));
-    assert_eq!(live.order(Order::Crash(1)), Err(RefusedOrder::Ended));
+    assert_eq!(live.order(Order::Crash(1)), Err(OrderError::Ended));
 }
 
 #[test]
@@ -163,17 +163,20 @@ fn stale_read_stops_run() {
         (5_500, r#""answer":2,"value":"""#),
         (5_600, r#""operation":2,"outcome":"done""#),
     ];
-    let double = Double {
+    let machine = FakeMachine {
         script,
-        ..Double::default()
+        ..FakeMachine::default()
     };
-    let mut live = Live::new(double, Program::default(), SERVERS);
-    until(&mut live, 5_000);
+    let mut live = Live::new(machine, Program::default(), SERVERS);
+    run_until(&mut live, 5_000);
     assert_eq!(live.stopped(), None);
-    assert_eq!(live.order(Order::Start(4)), Err(RefusedOrder::IsUp(4)));
-    until(&mut live, 9_000);
+    assert_eq!(
+        live.order(Order::Start(4)),
+        Err(OrderError::AlreadyRunning(4))
+    );
+    run_until(&mut live, 9_000);
     let Some(Stopped::Broken { rule, .. }) = live.stopped() else {
-        panic!("the run goes on");
+        panic!("expected the run to stop at a violation");
     };
     assert_eq!(rule.rule, types::verdict::Invariant::Linearizable);
 }

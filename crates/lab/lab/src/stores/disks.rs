@@ -17,7 +17,7 @@ pub struct DiskRow {
 
 impl DiskRow {
     /// Returns `None` for a deletion.
-    pub(super) fn of((key, value, size): &Row<'_>) -> Option<Self> {
+    pub(super) fn from_row((key, value, size): &Row<'_>) -> Option<Self> {
         Some(Self {
             key: from_hex(key).into(),
             value: from_hex((*value)?).into(),
@@ -45,7 +45,7 @@ pub struct DiskHistory {
 
 impl DiskHistory {
     /// Applies the next event of a run.
-    pub fn take(&mut self, timed: &Timed<'_>) {
+    pub fn apply(&mut self, timed: &Timed<'_>) {
         let Line::DiskWrite {
             store,
             is_raft,
@@ -62,7 +62,7 @@ impl DiskHistory {
         }
         for row in rows {
             let versions = keys.entry((from_hex(row.0).into(), is_raft)).or_default();
-            versions.push((timed.us, DiskRow::of(row)));
+            versions.push((timed.us, DiskRow::from_row(row)));
         }
     }
 
@@ -92,11 +92,11 @@ mod tests {
     #[test]
     fn rows_reflect_writes_up_to_given_time() {
         let mut history = DiskHistory::default();
-        trace::events(RUN.as_bytes()).for_each(|timed| history.take(&timed));
+        trace::events(RUN.as_bytes()).for_each(|timed| history.apply(&timed));
         let at = |us| {
-            let rows = history.at(2, us).expect("a known store");
+            let rows = history.at(2, us).expect("store 2 should have data");
             let text = |(row, _): &(&DiskRow, bool)| [&row.key[..], &row.value].concat();
-            String::from_utf8(rows.iter().flat_map(text).collect()).expect("text")
+            String::from_utf8(rows.iter().flat_map(text).collect()).expect("output should be UTF-8")
         };
         assert_eq!(
             [0, 1, 2, 3, 4, 5].map(at),

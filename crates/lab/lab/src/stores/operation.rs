@@ -12,11 +12,11 @@ use types::{
     store::{AdminCommand, AdminRequest, ColumnFamily, Command},
 };
 
-use crate::{COMMAND_MAX, RefusedOrder};
+use crate::{MAX_COMMAND_LEN, OrderError};
 
 /// The fields of an encoded action. Unused fields are zero or empty.
 #[derive(Default)]
-struct Words<'a> {
+struct Fields<'a> {
     verb: &'a str,
     region: u64,
     /// The target store, or the only store that a client may contact.
@@ -30,34 +30,38 @@ struct Words<'a> {
 }
 
 /// Encodes an action.
-pub(crate) fn text(action: &Action) -> Result<String, RefusedOrder> {
-    let words = match action {
-        Action::Submit { command, via } => Words {
+pub(crate) fn encode(action: &Action) -> Result<String, OrderError> {
+    let fields = match action {
+        Action::Submit { command, via } => Fields {
             store: via.map_or(0, StoreId::get),
-            ..of_client(command)?
+            ..client_fields(command)?
         },
-        Action::Operator { request } => of_scheduler(request)?,
+        Action::Operator { request } => scheduler_fields(request)?,
         Action::Admin { store, request }
             if matches!(request.command, AdminCommand::CompactLog { .. }) =>
         {
-            about("compact", request.region, *store)
+            region_fields("compact", request.region, *store)
         }
-        _ => return Err(RefusedOrder::NoOperation),
+        _ => return Err(OrderError::Unsupported),
     };
-    let longest = words.key.len().max(words.value.len());
-    let needs_key = matches!(words.verb, "put" | "get" | "delete");
-    if longest > COMMAND_MAX || needs_key && words.key.is_empty() {
-        let bytes = if longest > COMMAND_MAX { longest } else { 0 } as u64;
-        return Err(RefusedOrder::BadCommand { bytes });
+    let longest = fields.key.len().max(fields.value.len());
+    let needs_key = matches!(fields.verb, "put" | "get" | "delete");
+    if longest > MAX_COMMAND_LEN || needs_key && fields.key.is_empty() {
+        let bytes = if longest > MAX_COMMAND_LEN {
+            longest
+        } else {
+            0
+        } as u64;
+        return Err(OrderError::BadCommand { bytes });
     }
-    let (verb, region, store, other) = (words.verb, words.region, words.store, words.other);
-    let (cf, key, value) = (words.cf.name(), hex(words.key), hex(words.value));
+    let (verb, region, store, other) = (fields.verb, fields.region, fields.store, fields.other);
+    let (cf, key, value) = (fields.cf.name(), hex(fields.key), hex(fields.value));
     Ok(format!(
         "{verb} {region} {store} {other} {cf} {key} {value}"
     ))
 }
 
-fn of_client(command: &Command) -> Result<Words<'_>, RefusedOrder> {
+fn client_fields(command: &Command) -> Result<Fields<'_>, OrderError> {
     let (verb, cf, key, value, other): (_, _, _, &[u8], _) = match command {
         Command::Put { cf, key, value } => ("put", cf, key, value, 0),
         Command::Get { cf, key } => ("get", cf, key, &[], 0),
@@ -68,41 +72,41 @@ fn of_client(command: &Command) -> Result<Words<'_>, RefusedOrder> {
             end,
             limit,
         } => ("scan", cf, start, end, *limit),
-        _ => return Err(RefusedOrder::NoOperation),
+        _ => return Err(OrderError::Unsupported),
     };
-    Ok(Words {
+    Ok(Fields {
         verb,
         other: other.into(),
         cf: *cf,
         key,
         value,
-        ..Words::default()
+        ..Fields::default()
     })
 }
 
-fn of_scheduler(request: &OperatorRequest) -> Result<Words<'_>, RefusedOrder> {
+fn scheduler_fields(request: &OperatorRequest) -> Result<Fields<'_>, OrderError> {
     Ok(match request {
-        OperatorRequest::AddPeer { region, store } => about("add", *region, *store),
-        OperatorRequest::RemovePeer { region, store } => about("remove", *region, *store),
-        OperatorRequest::TransferLeader { region, to } => about("transfer", *region, *to),
-        OperatorRequest::MovePeer { region, from, to } => Words {
+        OperatorRequest::AddPeer { region, store } => region_fields("add", *region, *store),
+        OperatorRequest::RemovePeer { region, store } => region_fields("remove", *region, *store),
+        OperatorRequest::TransferLeader { region, to } => region_fields("transfer", *region, *to),
+        OperatorRequest::MovePeer { region, from, to } => Fields {
             other: to.get(),
-            ..about("move", *region, *from)
+            ..region_fields("move", *region, *from)
         },
-        OperatorRequest::Split { region, key } => Words {
+        OperatorRequest::Split { region, key } => Fields {
             key: key.as_deref().unwrap_or_default(),
-            ..about("split", *region, StoreId::ZERO)
+            ..region_fields("split", *region, StoreId::ZERO)
         },
-        _ => return Err(RefusedOrder::NoOperation),
+        _ => return Err(OrderError::Unsupported),
     })
 }
 
-fn about(verb: &str, region: RegionId, store: StoreId) -> Words<'_> {
-    Words {
+fn region_fields(verb: &str, region: RegionId, store: StoreId) -> Fields<'_> {
+    Fields {
         verb,
         region: region.get(),
         store: store.get(),
-        ..Words::default()
+        ..Fields::default()
     }
 }
 
@@ -115,15 +119,17 @@ fn hex(bytes: &[u8]) -> String {
 }
 
 /// Decodes an action, or returns `None` if the text is invalid.
-pub(super) fn action(text: &str) -> Option<Action> {
-    let words: Vec<&str> = text.split(' ').collect();
-    let [verb, region, store, other, cf, key, value] = words[..] else {
+pub(super) fn decode(text: &str) -> Option<Action> {
+    let fields: Vec<&str> = text.split(' ').collect();
+    let [verb, region, store, other, cf, key, value] = fields[..] else {
         return None;
     };
     let number = |word: &str| word.parse().ok().filter(|number| *number <= MAX_SAFE);
     let (region, store) = (RegionId::new(number(region)?), StoreId::new(number(store)?));
     let other: u64 = number(other)?;
-    let cf = ColumnFamily::ALL.into_iter().find(|one| one.name() == cf)?;
+    let cf = ColumnFamily::ALL
+        .into_iter()
+        .find(|family| family.name() == cf)?;
     let (key, value) = (from_hex(key).into(), from_hex(value).into());
     let via = Some(store).filter(|store| store.get() > 0);
     let client = |command| Action::Submit { command, via };
@@ -165,7 +171,7 @@ mod tests {
 
     #[test]
     fn action_encoding_round_trips() {
-        for words in [
+        for fields in [
             "put 0 0 0 default 6b0a 7620",
             "get 0 3 0 lock 6b ",
             "delete 0 0 0 default 6b ",
@@ -178,24 +184,24 @@ mod tests {
             "split 7 0 0 default  ",
             "compact 7 2 0 default  ",
         ] {
-            let action = action(words).expect(words);
-            assert_eq!(text(&action).as_deref(), Ok(words));
+            let action = decode(fields).expect(fields);
+            assert_eq!(encode(&action).as_deref(), Ok(fields));
         }
     }
 
     #[test]
     fn unsupported_action_is_rejected() {
-        let submit = |command| text(&Action::Submit { command, via: None });
+        let submit = |command| encode(&Action::Submit { command, via: None });
         let get = |key: Vec<u8>| Command::Get {
             cf: ColumnFamily::Default,
             key: key.into(),
         };
-        let bad = |bytes| Err(RefusedOrder::BadCommand { bytes });
+        let bad = |bytes| Err(OrderError::BadCommand { bytes });
         assert_eq!(submit(get(Vec::new())), bad(0));
         assert_eq!(submit(get(vec![7; 101])), bad(101));
         let batch = Command::Batch {
             changes: Vec::new(),
         };
-        assert_eq!(submit(batch), Err(RefusedOrder::NoOperation));
+        assert_eq!(submit(batch), Err(OrderError::Unsupported));
     }
 }

@@ -32,26 +32,26 @@ impl OldIncarnation {
         let grows = is_more(claim.last, self.last) && claim.leads == Some(false);
         let leads = claim.term.filter(|_| claim.leads == Some(true));
         let votes = is_other && self.vote.as_deref() != claim.vote;
-        let hears = grows || votes || leads > self.led || is_more(claim.commit, self.commit);
+        let receives = grows || votes || leads > self.led || is_more(claim.commit, self.commit);
         self.last = self.last.max(claim.last);
         self.commit = self.commit.max(claim.commit);
         self.led = self.led.max(leads);
         if let Some(vote) = claim.vote.filter(|vote| self.vote.as_deref() != Some(vote)) {
             self.vote = Some(vote.into());
         }
-        hears
+        receives
     }
 }
 
 impl Server {
     /// Starts a new incarnation and discards the previous state.
-    pub(super) fn start_again(&mut self) {
+    pub(super) fn restart(&mut self) {
         self.starts += 1;
         self.term = 0;
-        self.forget_state();
+        self.clear_state();
     }
 
-    pub(super) fn forget_state(&mut self) {
+    pub(super) fn clear_state(&mut self) {
         (self.state, self.state_line) = (None, None);
     }
 }
@@ -67,10 +67,10 @@ impl Group {
         let has_restarted = |state| !is_traced && has_restarted(state, claim);
         let term = server.term;
         if claim.starts || before.is_some_and(has_restarted) {
-            server.start_again();
+            server.restart();
         }
         if let Some(to) = claim.term.filter(|to| claim.starts && *to < term) {
-            self.term_fell(id, term, to);
+            self.on_term_decrease(id, term, to);
         }
         let Some(incarnation) = claim.incarnation else {
             return true;
@@ -82,7 +82,8 @@ impl Group {
         if let Some(nth) = server.old.iter().position(|old| *old.name == *incarnation) {
             let is_other = self.is_vote_for_another(id, claim);
             if self.servers[id].old[nth].still_receives(claim, is_other) {
-                self.doubt.get_or_insert(Ambiguity::SameName { server: id });
+                self.ambiguity
+                    .get_or_insert(Ambiguity::SameName { server: id });
             }
             return false;
         }
@@ -90,8 +91,8 @@ impl Group {
             let old = self.old_incarnation(id, name);
             let server = &mut self.servers[id];
             server.old.push(old);
-            server.is_blank = claim.term < Some(server.term) && is_first(claim);
-            server.start_again();
+            server.is_blank = claim.term < Some(server.term) && is_initial_state(claim);
+            server.restart();
         }
         !self.servers[id].is_blank
     }
@@ -126,7 +127,7 @@ impl Group {
 }
 
 /// Whether the server has no entries yet. The initial term and index are not always 0.
-fn is_first(claim: &Claim<'_>) -> bool {
+fn is_initial_state(claim: &Claim<'_>) -> bool {
     let first = claim.log.first();
     let is_empty = claim.log.is_known() && claim.last == Some(first);
     claim.term == Some(0) || is_empty && claim.commit <= Some(first)
@@ -135,8 +136,9 @@ fn is_first(claim: &Claim<'_>) -> bool {
 /// Detects a restart that kept the same incarnation ID, which happens when Go reuses the address of
 /// a freed object.
 fn has_restarted(state: &ServerState, claim: &Claim<'_>) -> bool {
-    let fell = |new: Option<u64>, old| new.zip(old).is_some_and(|(new, old)| new < old);
-    let falls = fell(claim.commit, state.commit) || fell(claim.term, Some(state.term));
+    let decreased = |new: Option<u64>, old| new.zip(old).is_some_and(|(new, old)| new < old);
+    let has_decreased =
+        decreased(claim.commit, state.commit) || decreased(claim.term, Some(state.term));
     let is_new = claim.commit.unwrap_or(0) <= claim.log.first();
-    claim.source == Source::State && falls && is_new && claim.leads != Some(true)
+    claim.source == Source::State && has_decreased && is_new && claim.leads != Some(true)
 }

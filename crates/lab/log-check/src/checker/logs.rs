@@ -4,14 +4,14 @@
 use trace::{Log, ServerState, TermSpan};
 
 use crate::claim::Claim;
-use crate::finding::Broken;
+use crate::finding::Anomaly;
 
 use super::{Group, LogLine};
 
 /// The first index of a term. A single leader appends the term's entries consecutively, so they
 /// start at the same index in every log that contains the preceding entry.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct TermBegin {
+pub(super) struct TermStart {
     /// The term's first index, if it was seen directly after an entry of another term.
     first: Option<(u64, LogLine)>,
     /// The smallest index that is known to have the term.
@@ -24,9 +24,9 @@ pub(super) struct Committed {
     from: u64,
     to: u64,
     term: u64,
-    seen: LogLine,
+    line: LogLine,
     /// The server's term in that line. The entries were committed in this term or earlier.
-    seen_in: u64,
+    line_term: u64,
 }
 
 /// A leader's commit index in its term. In `leader_commits`, it increases with the term.
@@ -34,122 +34,122 @@ pub(super) struct Committed {
 pub(super) struct LeaderCommit {
     term: u64,
     commit: u64,
-    seen: LogLine,
+    line: LogLine,
 }
 
 impl Group {
     /// Checks the log reported by a line against all earlier lines.
-    pub(super) fn logs(
+    pub(super) fn check_log(
         &mut self,
         term: u64,
         before: Option<&ServerState>,
         claim: &Claim<'_>,
-        seen: LogLine,
+        line: LogLine,
     ) {
         let is_new = before.is_none_or(|state| {
             (state.commit, state.last) != (claim.commit, claim.last) || state.log != claim.log
         });
         if let Some(before) = before.filter(|_| is_new && self.is_traced) {
-            self.committed_lost(term, before, claim, seen);
+            self.check_committed_not_lost(term, before, claim, line);
         }
         if is_new && claim.log.is_known() {
             self.counts.logs += 1;
-            for run in claim.log.runs(u64::MAX) {
-                self.term_begins(run, seen);
+            for span in claim.log.spans(u64::MAX) {
+                self.check_term_start(span, line);
             }
-            for run in claim.log.runs(claim.commit.unwrap_or(0)) {
-                self.commits(run, seen, term);
+            for span in claim.log.spans(claim.commit.unwrap_or(0)) {
+                self.check_committed(span, line, term);
             }
         }
         if claim.leads == Some(true) {
             let before = before.filter(|state| state.is_leader() && state.term == term);
             if let Some(state) = before {
-                self.leads_on(state, claim, seen);
+                self.check_leader_log(state, claim, line);
             }
             if is_new || before.is_none() {
-                self.has_committed(term, claim, seen);
+                self.check_leader_completeness(term, claim, line);
             }
             if let Some(commit) = claim.commit {
-                self.leader_commits(term, commit, seen);
+                self.record_leader_commit(term, commit, line);
             }
         }
         if let (Some(applied), Some(sum)) = (claim.applied, claim.sum) {
-            self.applied_data(applied, sum, seen);
+            self.check_applied_data(applied, sum, line);
         }
     }
 
     /// R3: the entries of a term start at the same index in every log.
-    fn term_begins(&mut self, run: TermSpan, seen: LogLine) {
-        let begin = self.begins.entry(run.term).or_insert(TermBegin {
+    fn check_term_start(&mut self, span: TermSpan, line: LogLine) {
+        let start = self.term_starts.entry(span.term).or_insert(TermStart {
             first: None,
-            known: (run.from, seen),
+            known: (span.from, line),
         });
-        let other = match begin.first {
-            Some((first, _)) if first > run.from || run.is_whole && first != run.from => {
-                begin.first
+        let other = match start.first {
+            Some((first, _)) if first > span.from || span.starts_term && first != span.from => {
+                start.first
             }
-            _ if run.is_whole && begin.known.0 < run.from => Some(begin.known),
+            _ if span.starts_term && start.known.0 < span.from => Some(start.known),
             _ => None,
         };
-        if run.is_whole && begin.first.is_none() {
-            begin.first = Some((run.from, seen));
+        if span.starts_term && start.first.is_none() {
+            start.first = Some((span.from, line));
         }
-        if run.from < begin.known.0 {
-            begin.known = (run.from, seen);
+        if span.from < start.known.0 {
+            start.known = (span.from, line);
         }
         if let Some((first, earlier)) = other {
-            let at = match earlier.place <= seen.place {
-                true => (first, run.from),
-                false => (run.from, first),
+            let at = match earlier.place <= line.place {
+                true => (first, span.from),
+                false => (span.from, first),
             };
-            let term = run.term;
-            self.report_pair(Broken::TermBeginsTwice { term, at }, earlier, seen);
+            let term = span.term;
+            self.report_pair(Anomaly::TermBeginsTwice { term, at }, earlier, line);
         }
     }
 
     /// R7: committed entries never change on any server.
-    fn commits(&mut self, run: TermSpan, seen: LogLine, seen_in: u64) {
-        let mut at = self.committed.partition_point(|known| known.to < run.from);
-        let mut next = run.from;
-        while next <= run.to {
+    fn check_committed(&mut self, span: TermSpan, line: LogLine, line_term: u64) {
+        let mut at = self.committed.partition_point(|known| known.to < span.from);
+        let mut next = span.from;
+        while next <= span.to {
             let known = self.committed.get(at).copied();
             if let Some(known) = known.filter(|known| known.from <= next) {
-                if known.term != run.term {
-                    let terms = match known.seen.place <= seen.place {
-                        true => (known.term, run.term),
-                        false => (run.term, known.term),
+                if known.term != span.term {
+                    let terms = match known.line.place <= line.place {
+                        true => (known.term, span.term),
+                        false => (span.term, known.term),
                     };
                     let index = next;
-                    let broken = match known.seen.server == seen.server {
-                        true => Broken::CommittedReplaced { index, terms },
-                        false => Broken::CommittedTwice { index, terms },
+                    let anomaly = match known.line.server == line.server {
+                        true => Anomaly::CommittedReplaced { index, terms },
+                        false => Anomaly::CommittedTwice { index, terms },
                     };
-                    self.report_pair(broken, known.seen, seen);
+                    self.report_pair(anomaly, known.line, line);
                     return;
                 }
                 next = known.to + 1;
                 at += 1;
                 continue;
             }
-            let to = known.map_or(run.to, |known| run.to.min(known.from - 1));
+            let to = known.map_or(span.to, |known| span.to.min(known.from - 1));
             self.counts.commits += to - next + 1;
             let grows = at.checked_sub(1).map(|last| &mut self.committed[last]);
             let grows = grows.filter(|last| {
-                last.to + 1 == next && last.term == run.term && last.from >= run.from
+                last.to + 1 == next && last.term == span.term && last.from >= span.from
             });
             if let Some(last) = grows {
                 // This line covers the whole range.
-                (last.to, last.seen, last.seen_in) = (to, seen, seen_in);
+                (last.to, last.line, last.line_term) = (to, line, line_term);
             } else {
-                let (from, term) = (next, run.term);
+                let (from, term) = (next, span.term);
                 self.committed.insert(
                     at,
                     Committed {
                         from,
                         to,
                         term,
-                        seen,
-                        seen_in,
+                        line,
+                        line_term,
                     },
                 );
                 at += 1;
@@ -160,58 +160,58 @@ impl Group {
 
     /// R7 for traces: a server never loses an entry that was committed in its current term or
     /// earlier. A leader from an earlier term may still overwrite it (Figure 8 of the paper).
-    fn committed_lost(
+    fn check_committed_not_lost(
         &mut self,
         term: u64,
         before: &ServerState,
         claim: &Claim<'_>,
-        seen: LogLine,
+        line: LogLine,
     ) {
         let shorter = before.last.zip(claim.last).filter(|(was, is)| is < was);
         let shorter = shorter.map(|(_, last)| last + 1);
-        let changed = before.log.conflict(&claim.log);
+        let changed = before.log.first_conflict(&claim.log);
         let Some(lost) = changed.into_iter().chain(shorter).min() else {
             return;
         };
         let known = self.committed.iter().find_map(|known| {
             let index = known.from.max(lost);
             let had = before.log.term(index) == Some(known.term);
-            let counts = term >= known.seen_in || before.commit >= Some(index);
-            (index <= known.to && had && counts).then_some((index, known.seen))
+            let counts = term >= known.line_term || before.commit >= Some(index);
+            (index <= known.to && had && counts).then_some((index, known.line))
         });
         let Some((index, committed)) = known else {
             return;
         };
         if before.commit >= Some(index) {
-            self.transition(Broken::CommittedLost { index }, seen);
-        } else if committed.server == seen.server {
-            self.report_pair(Broken::CommittedLost { index }, committed, seen);
+            self.report_transition(Anomaly::CommittedLost { index }, line);
+        } else if committed.server == line.server {
+            self.report_pair(Anomaly::CommittedLost { index }, committed, line);
         } else {
             let by = committed.server;
-            self.report_pair(Broken::OthersCommittedLost { index, by }, committed, seen);
+            self.report_pair(Anomaly::OthersCommittedLost { index, by }, committed, line);
         }
     }
 
     /// R2 and R11: a leader only appends to its log and only commits entries from its own term.
-    fn leads_on(&mut self, before: &ServerState, claim: &Claim<'_>, seen: LogLine) {
+    fn check_leader_log(&mut self, before: &ServerState, claim: &Claim<'_>, line: LogLine) {
         let term = before.term;
         let lost = before.last.zip(claim.last).filter(|(was, is)| is < was);
         let lost = lost.map(|(_, last)| last + 1);
-        let changed = before.log.conflict(&claim.log);
+        let changed = before.log.first_conflict(&claim.log);
         if let Some(index) = changed.or(lost) {
-            self.transition(Broken::LeaderChangedLog { term, index }, seen);
+            self.report_transition(Anomaly::LeaderChangedLog { term, index }, line);
         }
         if let Some(index) = claim.commit.filter(|commit| Some(*commit) > before.commit)
             && before.commit.is_some()
             && let Some(of) = claim.log.term(index).filter(|of| *of < term)
         {
-            let broken = Broken::OldTermCommitted { term, index, of };
-            self.transition(broken, seen);
+            let anomaly = Anomaly::OldTermCommitted { term, index, of };
+            self.report_transition(anomaly, line);
         }
     }
 
     /// R4: a leader has every entry that an earlier leader committed.
-    fn has_committed(&mut self, term: u64, claim: &Claim<'_>, seen: LogLine) {
+    fn check_leader_completeness(&mut self, term: u64, claim: &Claim<'_>, line: LogLine) {
         let after = self
             .leader_commits
             .partition_point(|known| known.term < term);
@@ -219,35 +219,35 @@ impl Group {
         let (Some(known), Some(last)) = (known, claim.last) else {
             return;
         };
-        let wrong = || self.wrong_committed(&claim.log, known.commit, seen.server);
+        let wrong = || self.find_committed_conflict(&claim.log, known.commit, line.server);
         let index = match last < known.commit {
             true => Some(last + 1),
             false => wrong(),
         };
         if let Some(index) = index {
-            let broken = Broken::LeaderLacksCommitted {
+            let anomaly = Anomaly::LeaderLacksCommitted {
                 term,
                 index,
-                leader: seen.server,
-                before: known.seen.server,
+                leader: line.server,
+                before: known.line.server,
             };
-            self.report_pair(broken, known.seen, seen);
+            self.report_pair(anomaly, known.line, line);
         }
     }
 
     /// Returns the first committed index up to `to` at which the log of `server` conflicts.
-    fn wrong_committed(&self, log: &Log, to: u64, server: usize) -> Option<u64> {
+    fn find_committed_conflict(&self, log: &Log, to: u64, server: usize) -> Option<u64> {
         self.committed.iter().find_map(|known| {
             let from = known.from.max(log.first() + 1);
-            let mut runs = log.runs(to.min(known.to));
-            let wrong = runs.find(|run| run.to >= from && run.term != known.term)?;
+            let mut spans = log.spans(to.min(known.to));
+            let wrong = spans.find(|span| span.to >= from && span.term != known.term)?;
             // Another group may have committed it.
-            let is_ours = self.belong_together(known.seen.server, server);
+            let is_ours = self.are_in_same_group(known.line.server, server);
             is_ours.then(|| wrong.from.max(from))
         })
     }
 
-    fn leader_commits(&mut self, term: u64, commit: u64, seen: LogLine) {
+    fn record_leader_commit(&mut self, term: u64, commit: u64, line: LogLine) {
         let at = self
             .leader_commits
             .partition_point(|known| known.term <= term);
@@ -256,7 +256,7 @@ impl Group {
             return;
         }
         self.leader_commits
-            .insert(at, LeaderCommit { term, commit, seen });
+            .insert(at, LeaderCommit { term, commit, line });
         let mut nth = 0;
         self.leader_commits.retain(|known| {
             nth += 1;
@@ -266,15 +266,15 @@ impl Group {
     }
 
     /// R5: applying the same entries produces the same state.
-    fn applied_data(&mut self, applied: u64, sum: u64, seen: LogLine) {
+    fn check_applied_data(&mut self, applied: u64, sum: u64, line: LogLine) {
         match self.sums.get(&applied).copied() {
             Some((other, first)) if other != sum => {
-                self.report_pair(Broken::DataDiffer { applied }, first, seen);
+                self.report_pair(Anomaly::DataDiffer { applied }, first, line);
             }
             Some(_) => {}
             None => {
                 self.counts.sums += 1;
-                self.sums.insert(applied, (sum, seen));
+                self.sums.insert(applied, (sum, line));
             }
         }
     }

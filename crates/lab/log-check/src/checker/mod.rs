@@ -15,27 +15,27 @@ use trace::ServerState;
 use types::sorted::SortedMap;
 
 use crate::claim::{Claim, Source};
-use crate::finding::{Broken, Finding, Grade};
+use crate::finding::{Anomaly, Finding, Grade};
 use crate::place::Place;
 
 pub(crate) use self::incarnation::OldIncarnation;
-use self::logs::{Committed, LeaderCommit, TermBegin};
+use self::logs::{Committed, LeaderCommit, TermStart};
 pub(crate) use self::progress::Progress;
-use self::timeline::{Author, Timeline};
 pub(crate) use self::timeline::{Axis, StateChange};
+use self::timeline::{ServerInfo, Timeline};
 
 /// Maximum servers per group. Lines from additional servers are not checked.
-const SERVERS_MAX: usize = 64;
+const MAX_SERVERS: usize = 64;
 /// Maximum findings kept per kind. Some may be discarded later.
-const FINDINGS_MAX: usize = 16;
+const MAX_FINDINGS: usize = 16;
 /// Maximum number of terms for which a server's votes are kept.
-const VOTES_MAX: usize = 4_096;
+const MAX_VOTES: usize = 4_096;
 
 /// The reason why a group's lines cannot be checked.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Ambiguity {
     /// The term of an etcd or TiKV server decreased even though it is persisted.
-    TermFell { server: usize, from: u64, to: u64 },
+    TermDecreased { server: usize, from: u64, to: u64 },
     /// Two servers with the same name are running concurrently.
     SameName { server: usize },
     /// The test has several groups, and the lines do not identify their group.
@@ -60,8 +60,8 @@ struct Vote {
     to: usize,
     /// Whether the vote may be left over from an earlier term. Some implementations never clear the
     /// vote and store its term separately.
-    is_kept: bool,
-    seen: LogLine,
+    is_leftover: bool,
+    line: LogLine,
 }
 
 /// A server in a group, or a name that has only appeared as a vote.
@@ -107,23 +107,23 @@ pub(crate) struct Group {
     pub(crate) name: Box<[u8]>,
     servers: Vec<Server>,
     /// Whether all servers are known to belong to the same group.
-    is_one: bool,
+    is_single_group: bool,
     /// Whether the lines come from a raftkit trace.
     is_traced: bool,
     /// The first known leader of each term.
     wins: SortedMap<u64, LogLine>,
-    begins: SortedMap<u64, TermBegin>,
+    term_starts: SortedMap<u64, TermStart>,
     committed: Vec<Committed>,
     leader_commits: Vec<LeaderCommit>,
     sums: SortedMap<u64, (u64, LogLine)>,
     findings: Vec<Finding>,
-    pub(crate) doubt: Option<Ambiguity>,
+    pub(crate) ambiguity: Option<Ambiguity>,
     /// The first line from a server that lost its term. Later lines may belong to another cluster.
-    forgot: Option<Place>,
+    state_lost_at: Option<Place>,
     /// Whether log indexes restart after a snapshot, which disables index-based checks.
     pub(crate) is_renumbered: bool,
-    /// Whether the group exceeded `SERVERS_MAX`.
-    pub(crate) is_crowded: bool,
+    /// Whether the group exceeded `MAX_SERVERS`.
+    pub(crate) has_too_many_servers: bool,
     pub(crate) counts: Counts,
     pub(crate) progress: Progress,
     pub(crate) timeline: Timeline,
@@ -133,82 +133,82 @@ impl Group {
     pub(crate) fn new(name: &[u8]) -> Self {
         Self {
             name: name.into(),
-            is_one: !name.is_empty(),
+            is_single_group: !name.is_empty(),
             ..Self::default()
         }
     }
 
     /// Processes a claim. Returns `false` if all servers have restarted with empty state, in which
     /// case the line belongs to a new run.
-    pub(crate) fn take(&mut self, claim: &Claim<'_>, place: Place) -> bool {
-        let Some(id) = self.find(claim.server) else {
-            self.is_crowded = true;
+    pub(crate) fn process(&mut self, claim: &Claim<'_>, place: Place) -> bool {
+        let Some(id) = self.find_or_add(claim.server) else {
+            self.has_too_many_servers = true;
             return true;
         };
         self.servers[id].is_known = true;
         if !self.enter_incarnation(id, claim) {
             if self.servers[id].is_blank {
-                self.forgot.get_or_insert(place);
+                self.state_lost_at.get_or_insert(place);
             }
             return !self.are_all_blank();
         }
-        let seen = LogLine {
+        let line = LogLine {
             server: id,
             incarnation: self.servers[id].starts,
             place,
-            grade: Grade::Broken,
+            grade: Grade::Definite,
         };
-        self.progress.take(id, claim, place);
+        self.progress.process(id, claim, place);
         // A trace can be played back directly and needs no timeline.
         if !self.is_traced {
-            let author = Author {
+            let author = ServerInfo {
                 server: id,
-                incarnation: seen.incarnation,
-                vote: claim.vote.and_then(|name| self.find(name)),
+                incarnation: line.incarnation,
+                vote: claim.vote.and_then(|name| self.find_or_add(name)),
             };
             let has_finding = !self.findings.is_empty();
-            self.timeline.take(author, claim, place, has_finding);
+            self.timeline.process(author, claim, place, has_finding);
         }
         if let Some(term) = claim.term {
-            self.enter_term(term, claim.source, seen);
-            self.check_claim(term, claim, seen);
+            self.enter_term(term, claim.source, line);
+            self.check_claim(term, claim, line);
         }
         true
     }
 
-    fn check_claim(&mut self, term: u64, claim: &Claim<'_>, seen: LogLine) {
+    fn check_claim(&mut self, term: u64, claim: &Claim<'_>, line: LogLine) {
         match claim.source {
             Source::State => self.counts.states += 1,
             Source::Core => self.counts.events += 1,
         }
         if let Some(to) = claim.vote {
-            self.votes(term, to, claim.source, seen);
+            self.check_vote(term, to, claim.source, line);
         }
         if claim.leads == Some(true) {
-            self.leads(term, seen);
+            self.record_leader(term, line);
         }
         if let Some([own, candidate]) = claim.compared
             && candidate < own
         {
-            self.report_single(Broken::VotedForOlderLog { own, candidate }, seen);
+            self.report_single(Anomaly::VotedForOlderLog { own, candidate }, line);
         }
-        let before = self.servers[seen.server].state.take();
-        self.numbers(before.as_ref(), claim, seen);
-        self.logs(term, before.as_ref(), claim, seen);
+        let before = self.servers[line.server].state.take();
+        self.check_indexes(before.as_ref(), claim, line);
+        self.check_log(term, before.as_ref(), claim, line);
         let mut state = claim.state(term);
         // Reuse the allocation of the previous log.
         state.log = before.map(|before| before.log).unwrap_or_default();
         state.log.terms.clone_from(&claim.log.terms);
         state.log.last = claim.log.last;
-        let server = &mut self.servers[seen.server];
-        (server.state, server.state_line) = (Some(state), Some(seen));
+        let server = &mut self.servers[line.server];
+        (server.state, server.state_line) = (Some(state), Some(line));
     }
 
     /// Returns the index of a server, adding it if necessary, or `None` if the group is full.
-    fn find(&mut self, name: &[u8]) -> Option<usize> {
+    fn find_or_add(&mut self, name: &[u8]) -> Option<usize> {
         let known = self.servers.iter().position(|server| *server.name == *name);
         known.or_else(|| {
-            (self.servers.len() < SERVERS_MAX).then(|| {
+            (self.servers.len() < MAX_SERVERS).then(|| {
                 self.servers.push(Server {
                     name: name.into(),
                     ..Server::default()
@@ -219,54 +219,54 @@ impl Group {
     }
 
     /// Records a server's term and checks that it has not decreased.
-    fn enter_term(&mut self, to: u64, source: Source, seen: LogLine) {
-        let server = &mut self.servers[seen.server];
+    fn enter_term(&mut self, to: u64, source: Source, line: LogLine) {
+        let server = &mut self.servers[line.server];
         let from = std::mem::replace(&mut server.term, to);
         match source {
             _ if to >= from => {}
-            Source::State => self.transition(Broken::TermFell { from, to }, seen),
-            Source::Core => self.term_fell(seen.server, from, to),
+            Source::State => self.report_transition(Anomaly::TermDecreased { from, to }, line),
+            Source::Core => self.on_term_decrease(line.server, from, to),
         }
     }
 
     /// Raft libraries persist the term across restarts, so this server may be from another cluster.
-    fn term_fell(&mut self, server: usize, from: u64, to: u64) {
-        let doubt = Ambiguity::TermFell { server, from, to };
-        self.doubt.get_or_insert(doubt);
+    fn on_term_decrease(&mut self, server: usize, from: u64, to: u64) {
+        let ambiguity = Ambiguity::TermDecreased { server, from, to };
+        self.ambiguity.get_or_insert(ambiguity);
     }
 
     /// Records that a server is leader in `term`.
-    fn leads(&mut self, term: u64, seen: LogLine) {
+    fn record_leader(&mut self, term: u64, line: LogLine) {
         match self.wins.get(&term).copied() {
             None => {
-                self.wins.insert(term, seen);
+                self.wins.insert(term, line);
                 self.counts.wins += 1;
             }
-            Some(first) if first.server != seen.server => {
-                self.report_pair(Broken::TwoLeaders { term }, first, seen);
+            Some(first) if first.server != line.server => {
+                self.report_pair(Anomaly::TwoLeaders { term }, first, line);
             }
             Some(_) => {}
         }
-        let vote = self.vote(term, seen);
+        let vote = self.vote_in_term(term, line);
         if let Some(Vote {
-            to, seen: voted, ..
-        }) = vote.filter(|vote| !vote.is_kept)
-            && to != seen.server
+            to, line: voted, ..
+        }) = vote.filter(|vote| !vote.is_leftover)
+            && to != line.server
             && self.servers[to].is_known
         {
-            self.report_pair(Broken::LeadsOnOthersVotes { term, to }, voted, seen);
+            self.report_pair(Anomaly::LeadsOnOthersVotes { term, to }, voted, line);
         }
     }
 
-    /// Returns the server's vote in `term`, in the same incarnation as the line `seen`.
-    fn vote(&self, term: u64, seen: LogLine) -> Option<Vote> {
-        let votes = &self.servers[seen.server].votes;
-        votes.get(&(seen.incarnation, term)).copied()
+    /// Returns the server's vote in `term`, in the same incarnation as `line`.
+    fn vote_in_term(&self, term: u64, line: LogLine) -> Option<Vote> {
+        let votes = &self.servers[line.server].votes;
+        votes.get(&(line.incarnation, term)).copied()
     }
 
     /// Records a server's vote. `to` may be a placeholder for "no vote".
-    fn votes(&mut self, term: u64, to: &[u8], source: Source, seen: LogLine) {
-        let Some(to) = self.find(to) else {
+    fn check_vote(&mut self, term: u64, to: &[u8], source: Source, line: LogLine) {
+        let Some(to) = self.find_or_add(to) else {
             return;
         };
         let name = &self.servers[to].name;
@@ -277,70 +277,70 @@ impl Group {
             Source::Core => **name != *b"0" && !name.contains(&b'.'),
         };
         self.servers[to].is_known |= is_named;
-        self.servers[seen.server].voted_for |= 1 << to;
-        let before = self.vote(term, seen);
+        self.servers[line.server].voted_for |= 1 << to;
+        let before = self.vote_in_term(term, line);
         if before.is_some_and(|vote| vote.to == to) {
             return;
         }
-        let is_kept = source == Source::State && before.is_none() && {
-            let last = self.servers[seen.server].votes.last_key_value();
-            last.is_some_and(|(_, vote)| vote.to == to && vote.seen.incarnation == seen.incarnation)
+        let is_leftover = source == Source::State && before.is_none() && {
+            let last = self.servers[line.server].votes.last_key_value();
+            last.is_some_and(|(_, vote)| vote.to == to && vote.line.incarnation == line.incarnation)
         };
-        let is_given = |vote: &Vote| self.servers[vote.to].is_known && !vote.is_kept;
-        let Some(before) = before.filter(is_given) else {
-            self.first_vote(Vote {
+        let is_granted = |vote: &Vote| self.servers[vote.to].is_known && !vote.is_leftover;
+        let Some(before) = before.filter(is_granted) else {
+            self.record_first_vote(Vote {
                 term,
                 to,
-                is_kept,
-                seen,
+                is_leftover,
+                line,
             });
             return;
         };
         if !self.servers[to].is_known {
             let to = before.to;
             // This only causes harm if the server votes again.
-            let seen = LogLine {
-                grade: Grade::LooksBroken,
-                ..seen
+            let line = LogLine {
+                grade: Grade::Possible,
+                ..line
             };
-            self.report_pair(Broken::VoteForgotten { term, to }, before.seen, seen);
+            self.report_pair(Anomaly::VoteForgotten { term, to }, before.line, line);
             return;
         }
-        let broken = Broken::VotedTwice {
+        let anomaly = Anomaly::VotedTwice {
             term,
             to: before.to,
             then: to,
         };
-        self.report_pair(broken, before.seen, seen);
+        self.report_pair(anomaly, before.line, line);
     }
 
-    fn first_vote(&mut self, vote: Vote) {
-        let (term, seen) = (vote.term, vote.seen);
-        let is_somebody = self.servers[vote.to].is_known;
-        self.counts.votes += u64::from(is_somebody);
-        let votes = &mut self.servers[seen.server].votes;
-        if votes.len() >= VOTES_MAX {
-            let older = votes.extract_if(|_, _| true).take(VOTES_MAX / 2);
+    fn record_first_vote(&mut self, vote: Vote) {
+        let (term, line) = (vote.term, vote.line);
+        let is_real_server = self.servers[vote.to].is_known;
+        self.counts.votes += u64::from(is_real_server);
+        let votes = &mut self.servers[line.server].votes;
+        if votes.len() >= MAX_VOTES {
+            let older = votes.extract_if(|_, _| true).take(MAX_VOTES / 2);
             older.for_each(drop);
         }
-        votes.insert((seen.incarnation, term), vote);
+        votes.insert((line.incarnation, term), vote);
         let win = self.wins.get(&term).copied();
         if let Some(win) =
-            win.filter(|win| (win.server, win.incarnation) == (seen.server, seen.incarnation))
-            && is_somebody
-            && !vote.is_kept
-            && vote.to != seen.server
+            win.filter(|win| (win.server, win.incarnation) == (line.server, line.incarnation))
+            && is_real_server
+            && !vote.is_leftover
+            && vote.to != line.server
         {
             let to = vote.to;
-            self.report_pair(Broken::LeadsOnOthersVotes { term, to }, win, seen);
+            self.report_pair(Anomaly::LeadsOnOthersVotes { term, to }, win, line);
         }
     }
 
     /// Records a violation proved by two contradictory lines.
-    fn report_pair(&mut self, broken: Broken, one: LogLine, other: LogLine) {
-        let kind = std::mem::discriminant(&broken);
-        let same = |finding: &&Finding| std::mem::discriminant(&finding.broken) == kind;
-        if self.findings.iter().filter(same).count() >= FINDINGS_MAX {
+    fn report_pair(&mut self, anomaly: Anomaly, one: LogLine, other: LogLine) {
+        let kind = std::mem::discriminant(&anomaly);
+        let same = |finding: &&Finding| std::mem::discriminant(&finding.anomaly) == kind;
+        if self.findings.iter().filter(same).count() >= MAX_FINDINGS {
             return;
         }
         let (first, second) = match one.place <= other.place {
@@ -348,7 +348,7 @@ impl Group {
             false => (other, one),
         };
         self.findings.push(Finding {
-            broken,
+            anomaly,
             grade: one.grade.max(other.grade),
             servers: (first.server, second.server),
             places: (first.place, second.place),
@@ -356,33 +356,33 @@ impl Group {
     }
 
     /// Records a violation proved by a line and the previous state of the same server.
-    fn transition(&mut self, broken: Broken, seen: LogLine) {
-        let previous = self.servers[seen.server].state_line;
-        self.report_pair(broken, previous.unwrap_or(seen), seen);
+    fn report_transition(&mut self, anomaly: Anomaly, line: LogLine) {
+        let previous = self.servers[line.server].state_line;
+        self.report_pair(anomaly, previous.unwrap_or(line), line);
     }
 
     /// Records a violation proved by a single line.
-    fn report_single(&mut self, broken: Broken, seen: LogLine) {
-        self.report_pair(broken, seen, seen);
+    fn report_single(&mut self, anomaly: Anomaly, line: LogLine) {
+        self.report_pair(anomaly, line, line);
     }
 
-    /// Returns the proven violations, ordered by their second line. `is_one` is true if the test is
-    /// known to have a single group.
-    pub(crate) fn findings(&self, is_one: bool) -> Vec<Finding> {
-        self.contradictions(|finding| is_one || self.is_certain(finding))
+    /// Returns the proven violations, ordered by their second line. `is_single_group` is true if
+    /// the test is known to have a single group.
+    pub(crate) fn findings(&self, is_single_group: bool) -> Vec<Finding> {
+        self.contradictions(|finding| is_single_group || self.is_certain(finding))
     }
 
     /// The first contradiction between lines that may belong to two groups.
-    pub(crate) fn open_finding(&self, is_one: bool) -> Option<Finding> {
-        let open = self.contradictions(|finding| !is_one && !self.is_certain(finding));
+    pub(crate) fn ambiguous_finding(&self, is_single_group: bool) -> Option<Finding> {
+        let open = self.contradictions(|finding| !is_single_group && !self.is_certain(finding));
         open.first().copied()
     }
 
     /// Returns the contradictions that match the predicate `counts`.
     fn contradictions(&self, counts: impl Fn(&Finding) -> bool) -> Vec<Finding> {
         let counts = |finding: &&Finding| {
-            let rests = finding.broken.depends_on_indexes();
-            self.doubt.is_none() && !(rests && self.is_renumbered) && counts(finding)
+            let uses_indexes = finding.anomaly.depends_on_indexes();
+            self.ambiguity.is_none() && !(uses_indexes && self.is_renumbered) && counts(finding)
         };
         let mut findings: Vec<Finding> = self.findings.iter().filter(counts).copied().collect();
         findings.sort_by_key(|finding| finding.places.1);
@@ -392,13 +392,15 @@ impl Group {
     /// Whether both lines are known to belong to the same group.
     fn is_certain(&self, finding: &Finding) -> bool {
         let (one, other) = finding.servers;
-        let is_before = self.forgot.is_none_or(|place| finding.places.1 < place);
-        is_before && self.belong_together(one, other)
+        let is_before = self
+            .state_lost_at
+            .is_none_or(|place| finding.places.1 < place);
+        is_before && self.are_in_same_group(one, other)
     }
 
     /// Whether two servers are known to belong to the same group.
-    fn belong_together(&self, one: usize, other: usize) -> bool {
-        one == other || self.is_one || self.are_connected(one, other)
+    fn are_in_same_group(&self, one: usize, other: usize) -> bool {
+        one == other || self.is_single_group || self.are_connected(one, other)
     }
 
     /// Whether a chain of votes connects two servers. Peers of other regions log to the same file,
@@ -421,7 +423,7 @@ impl Group {
         }
     }
 
-    pub(crate) fn server(&self, id: usize) -> &[u8] {
+    pub(crate) fn server_name(&self, id: usize) -> &[u8] {
         &self.servers[id].name
     }
 
@@ -433,12 +435,12 @@ impl Group {
     /// Frees the state that is only needed to check further lines.
     pub(crate) fn finish(&mut self) {
         self.wins.clear();
-        self.begins.clear();
+        self.term_starts.clear();
         self.sums.clear();
         (self.committed, self.leader_commits) = (Vec::new(), Vec::new());
         for server in &mut self.servers {
             (server.votes, server.old) = (SortedMap::new(), Vec::new());
-            server.forget_state();
+            server.clear_state();
         }
     }
 

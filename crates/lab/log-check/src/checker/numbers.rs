@@ -6,17 +6,17 @@
 use trace::{Log, ServerState};
 
 use crate::claim::{Claim, Source};
-use crate::finding::{Broken, Grade};
+use crate::finding::{Anomaly, Grade};
 
 use super::{Group, LogLine};
 
 impl Group {
     /// Checks a line's indexes against each other and against the server's previous line.
-    pub(super) fn numbers(
+    pub(super) fn check_indexes(
         &mut self,
         before: Option<&ServerState>,
         claim: &Claim<'_>,
-        seen: LogLine,
+        line: LogLine,
     ) {
         if !self.is_traced {
             self.is_renumbered |= before.is_some_and(|state| is_renumbered(state, claim));
@@ -31,50 +31,50 @@ impl Group {
             && claim.source == Source::State
             && !self.is_renumbered
         {
-            self.transition(Broken::CommitFell { from, to: commit }, seen);
+            self.report_transition(Anomaly::CommitDecreased { from, to: commit }, line);
         }
         if let Some(last) = claim.last.filter(|last| *last < commit) {
-            self.beyond_log(before, claim, (commit, last), seen);
+            self.check_commit_beyond_log(before, claim, (commit, last), line);
         }
         if !self.is_traced {
-            self.applied(before, claim, commit, seen);
+            self.check_applied(before, claim, commit, line);
         }
     }
 
     /// Handles a commit index beyond the end of the log.
-    fn beyond_log(
+    fn check_commit_beyond_log(
         &mut self,
         before: Option<&ServerState>,
         claim: &Claim<'_>,
         (commit, last): (u64, u64),
-        seen: LogLine,
+        line: LogLine,
     ) {
-        let broken = Broken::CommitBeyondLog { commit, last };
+        let anomaly = Anomaly::CommitBeyondLog { commit, last };
         if claim.source == Source::Core {
-            self.report_single(broken, seen);
+            self.report_single(anomaly, line);
             return;
         }
         if self.is_traced {
             // A truncated log is a different violation.
             if before.is_some_and(|state| state.commit <= state.last && state.last <= Some(last)) {
-                self.transition(broken, seen);
+                self.report_transition(anomaly, line);
             }
             return;
         }
         // The logged value itself may be wrong, so this is only a possible violation.
-        let seen = LogLine {
-            grade: Grade::LooksBroken,
-            ..seen
+        let line = LogLine {
+            grade: Grade::Possible,
+            ..line
         };
         match before {
             Some(state) if state.last.is_some() && state.commit > state.last => {}
             // The log is unchanged, so the commit index advanced too far.
             Some(state) if state.last == claim.last && state.log == claim.log && last > 0 => {
-                self.transition(broken, seen);
+                self.report_transition(anomaly, line);
             }
             Some(state) if state.last > Some(last) && have_common_term(&state.log, &claim.log) => {
                 let index = last + 1;
-                self.transition(Broken::CommittedLost { index }, seen);
+                self.report_transition(Anomaly::CommittedLost { index }, line);
             }
             _ => self.is_renumbered = true,
         }
@@ -82,12 +82,12 @@ impl Group {
 
     /// Reports an applied index above the commit index. Installing a snapshot can briefly cause
     /// this, so the check requires the log's first index to be unchanged.
-    fn applied(
+    fn check_applied(
         &mut self,
         before: Option<&ServerState>,
         claim: &Claim<'_>,
         commit: u64,
-        seen: LogLine,
+        line: LogLine,
     ) {
         let Some(applied) = claim.applied.filter(|applied| *applied > commit) else {
             return;
@@ -99,8 +99,8 @@ impl Group {
                 && state.log.first() == claim.log.first()
         };
         if before.is_some_and(is_same) && claim.last >= claim.applied {
-            let broken = Broken::AppliedBeyondCommit { applied, commit };
-            self.transition(broken, seen);
+            let anomaly = Anomaly::AppliedBeyondCommit { applied, commit };
+            self.report_transition(anomaly, line);
         }
     }
 }
@@ -109,7 +109,7 @@ impl Group {
 fn have_common_term(before: &Log, now: &Log) -> bool {
     let own = now.terms.iter().skip(1);
     let mut own = own.filter(|(from, _)| *from > now.first() + 1);
-    own.any(|begin| before.terms.iter().skip(1).any(|other| other == begin))
+    own.any(|start| before.terms.iter().skip(1).any(|other| other == start))
 }
 
 /// Whether the indexes decreased while the entries stayed the same, which means that they are
@@ -119,9 +119,10 @@ fn is_renumbered(state: &ServerState, claim: &Claim<'_>) -> bool {
     if claim.source != Source::State || !before.is_known() || !now.is_known() {
         return false;
     }
-    let fell = |from: Option<u64>, to: Option<u64>| from?.checked_sub(to?).filter(|by| *by > 0);
-    let by = fell(state.last, claim.last);
-    if by.is_some() && by == fell(state.commit, claim.commit) {
+    let decreased =
+        |from: Option<u64>, to: Option<u64>| from?.checked_sub(to?).filter(|by| *by > 0);
+    let by = decreased(state.last, claim.last);
+    if by.is_some() && by == decreased(state.commit, claim.commit) {
         return true;
     }
     if before.first() != now.first() || have_common_term(before, now) {
@@ -131,7 +132,7 @@ fn is_renumbered(state: &ServerState, claim: &Claim<'_>) -> bool {
     if by.is_some() && end(before) == end(now) {
         return true;
     }
-    let whole = |log: &Log| log.runs(u64::MAX).find(|run| run.is_whole);
+    let whole = |log: &Log| log.spans(u64::MAX).find(|span| span.starts_term);
     match (whole(before), whole(now)) {
         (Some(before), Some(now)) => before.term == now.term && before.from > now.from,
         _ => false,

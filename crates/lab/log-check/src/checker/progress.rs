@@ -36,7 +36,7 @@ pub(crate) struct Progress {
 }
 
 impl Progress {
-    pub(super) fn take(&mut self, server: usize, claim: &Claim<'_>, place: Place) {
+    pub(super) fn process(&mut self, server: usize, claim: &Claim<'_>, place: Place) {
         let now = LineStamp {
             us: claim.us,
             place,
@@ -60,13 +60,13 @@ impl Progress {
     }
 
     /// Returns the number of distinct terms seen.
-    pub(crate) fn terms(&self) -> usize {
+    pub(crate) fn term_count(&self) -> usize {
         self.terms.len()
     }
 
     /// Returns the servers whose last index is below the highest commit index, with that last
     /// index.
-    pub(crate) fn behind(&self) -> impl Iterator<Item = (usize, u64)> {
+    pub(crate) fn lagging_servers(&self) -> impl Iterator<Item = (usize, u64)> {
         let commit = self.commit.map_or(0, |(commit, _)| commit);
         let logs = self.logs.iter().enumerate();
         let logs = logs.filter_map(|(server, last)| Some((server, (*last)?)));

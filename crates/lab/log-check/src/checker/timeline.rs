@@ -8,9 +8,9 @@ use crate::place::Place;
 use super::progress::LineStamp;
 
 /// Maximum changes kept per group. Until there is a finding, the older half is evicted when full.
-const CHANGES_MAX: usize = 1_000;
+const MAX_CHANGES: usize = 1_000;
 /// Maximum terms kept per log. The stage displays fewer entries than this.
-const TERMS_MAX: usize = 64;
+const MAX_TERMS: usize = 64;
 
 /// A line that changes the known state of a server.
 #[derive(Debug, Clone, Default)]
@@ -34,12 +34,12 @@ pub(crate) struct Timeline {
     /// Whether any line lacked a timestamp.
     lacks_time: bool,
     /// Whether lines came from several files.
-    has_files: bool,
+    has_multiple_files: bool,
 }
 
 /// Context about a line's server that the checker adds to the claim.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Author {
+pub(super) struct ServerInfo {
     pub(super) server: usize,
     pub(super) incarnation: u32,
     pub(super) vote: Option<usize>,
@@ -47,13 +47,19 @@ pub(super) struct Author {
 
 impl Timeline {
     /// Records a claim. Once there is a finding, old changes are no longer evicted.
-    pub(super) fn take(&mut self, by: Author, claim: &Claim<'_>, place: Place, has_finding: bool) {
+    pub(super) fn process(
+        &mut self,
+        by: ServerInfo,
+        claim: &Claim<'_>,
+        place: Place,
+        has_finding: bool,
+    ) {
         if self.end.is_some() {
             return;
         }
         self.lacks_time |= claim.us.is_none();
         let first = self.changes.first();
-        self.has_files |= first.is_some_and(|first| first.at.place.file != place.file);
+        self.has_multiple_files |= first.is_some_and(|first| first.at.place.file != place.file);
         let size = self.newest.len().max(by.server + 1);
         self.newest.resize(size, None);
         let newest = &mut self.newest[by.server];
@@ -67,22 +73,22 @@ impl Timeline {
             newest.state.restart();
             newest.state.vote = None;
         }
-        if !merge(&mut newest.state, term, by.vote, claim) && !has_started {
+        if !merge_claim(&mut newest.state, term, by.vote, claim) && !has_started {
             return;
         }
         (newest.at.us, newest.at.place) = (claim.us, place);
         let change = newest.clone();
-        match (self.changes.len() >= CHANGES_MAX, has_finding) {
+        match (self.changes.len() >= MAX_CHANGES, has_finding) {
             (true, true) => return self.end = Some(place),
-            (true, false) => self.forget_half(),
+            (true, false) => self.evict_older_half(),
             (false, _) => {}
         }
         self.changes.push(change);
     }
 
     /// Evicts the older half, keeping each server's last state from that half.
-    fn forget_half(&mut self) {
-        let newer = self.changes.split_off(CHANGES_MAX / 2);
+    fn evict_older_half(&mut self) {
+        let newer = self.changes.split_off(MAX_CHANGES / 2);
         let mut states: Vec<StateChange> = Vec::new();
         for change in self.changes.drain(..).rev() {
             if states.iter().all(|state| state.server != change.server) {
@@ -96,15 +102,15 @@ impl Timeline {
 
     /// Returns the change that produced a server's state at `place`, or `None` if it was dropped.
     pub(crate) fn change_at(&self, server: usize, place: Place) -> Option<&StateChange> {
-        let is_it = |change: &&StateChange| change.server == server && change.at.place <= place;
-        let change = self.changes.iter().rfind(is_it);
+        let is_match = |change: &&StateChange| change.server == server && change.at.place <= place;
+        let change = self.changes.iter().rfind(is_match);
         change.filter(|_| self.end.is_none_or(|end| place < end))
     }
 
     /// Orders changes by timestamp if possible, otherwise by line number. Returns `None` if
     /// timestamps are missing and the lines come from several files.
     pub(crate) const fn axis(&self) -> Option<Axis> {
-        match (self.lacks_time, self.has_files) {
+        match (self.lacks_time, self.has_multiple_files) {
             (false, _) => Some(Axis::Time),
             (true, false) => Some(Axis::Lines),
             (true, true) => None,
@@ -114,15 +120,15 @@ impl Timeline {
 
 /// Merges a claim into the last known state and returns whether the state changed. etcd and TiKV
 /// lines report only some fields, so the vote and the role are kept within a term.
-fn merge(known: &mut ServerState, term: u64, vote: Option<usize>, claim: &Claim<'_>) -> bool {
+fn merge_claim(known: &mut ServerState, term: u64, vote: Option<usize>, claim: &Claim<'_>) -> bool {
     let mut state = claim.state(term);
     let is_same_term = known.term == term;
     let vote = vote.and_then(|vote| i64::try_from(vote).ok());
     state.vote = vote.or(known.vote.filter(|_| is_same_term));
     state.leads.get_or_insert(is_same_term && known.is_leader());
     let terms = || {
-        let runs = claim.log.runs(u64::MAX).map(|run| (run.from, run.term));
-        runs.skip(claim.log.terms.len().saturating_sub(TERMS_MAX))
+        let runs = claim.log.spans(u64::MAX).map(|run| (run.from, run.term));
+        runs.skip(claim.log.terms.len().saturating_sub(MAX_TERMS))
     };
     let last = claim.log.last;
     let is_known = || known.last == Some(last) && terms().eq(known.log.terms.iter().copied());
@@ -158,22 +164,22 @@ impl Axis {
 mod tests {
     use super::*;
 
-    fn line(line: u32) -> Place {
+    fn place_at(line: u32) -> Place {
         Place {
             line,
             ..Place::default()
         }
     }
 
-    const fn by(server: usize) -> Author {
-        Author {
+    const fn server_info(server: usize) -> ServerInfo {
+        ServerInfo {
             server,
             incarnation: 0,
             vote: None,
         }
     }
 
-    fn timeline(lines: u32, has_finding: bool) -> Timeline {
+    fn build_timeline(lines: u32, has_finding: bool) -> Timeline {
         let mut timeline = Timeline::default();
         for number in 1..=lines {
             let claim = Claim {
@@ -182,7 +188,7 @@ mod tests {
             };
             // The second server logs only once.
             let server = usize::from(number == 2);
-            timeline.take(by(server), &claim, line(number), has_finding);
+            timeline.process(server_info(server), &claim, place_at(number), has_finding);
         }
         timeline
     }
@@ -190,14 +196,14 @@ mod tests {
     #[test]
     fn evicts_old_changes_until_first_finding() {
         let term = |timeline: &Timeline, server, number| {
-            let change = timeline.change_at(server, line(number));
+            let change = timeline.change_at(server, place_at(number));
             change.map(|change| change.state.term)
         };
-        let long = timeline(5_000, false);
-        assert!(long.changes.len() <= CHANGES_MAX);
+        let long = build_timeline(5_000, false);
+        assert!(long.changes.len() <= MAX_CHANGES);
         assert_eq!(term(&long, 0, 5_000), Some(5_000));
         assert_eq!((term(&long, 0, 3), term(&long, 1, 3)), (None, Some(2)));
-        let found = timeline(5_000, true);
+        let found = build_timeline(5_000, true);
         assert_eq!(
             (term(&found, 0, 3), term(&found, 0, 5_000)),
             (Some(3), None)
@@ -213,7 +219,7 @@ mod tests {
                 leads,
                 ..Claim::default()
             };
-            timeline.take(by(0), &claim, Place::default(), false);
+            timeline.process(server_info(0), &claim, Place::default(), false);
         }
         let roles = timeline.changes.iter().map(|one| one.state.is_leader());
         assert_eq!(roles.collect::<Vec<_>>(), [false, true]);

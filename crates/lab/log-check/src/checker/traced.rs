@@ -1,70 +1,70 @@
 //! Support for raftkit traces, in which lines are chronological, indexes are validated, and
 //! incarnation IDs are unique.
 
-use crate::finding::{Broken, Finding, Grade};
+use crate::finding::{Anomaly, Finding, Grade};
 use crate::place::Place;
 
-use super::{Group, LogLine, SERVERS_MAX, Vote};
+use super::{Group, LogLine, MAX_SERVERS, Vote};
 
 impl Group {
     /// Creates a group of `size` servers, each named after its index.
-    pub(crate) fn traced(size: usize) -> Self {
+    pub(crate) fn for_trace(size: usize) -> Self {
         let mut group = Self {
-            is_one: true,
+            is_single_group: true,
             is_traced: true,
             ..Self::default()
         };
-        group.introduce(size);
+        group.grow_to(size);
         group
     }
 
     /// Grows the group to `size` servers.
-    pub(crate) fn introduce(&mut self, size: usize) {
-        for id in self.servers.len()..size.min(SERVERS_MAX) {
-            self.find(id.to_string().as_bytes());
+    pub(crate) fn grow_to(&mut self, size: usize) {
+        for id in self.servers.len()..size.min(MAX_SERVERS) {
+            self.find_or_add(id.to_string().as_bytes());
             self.servers[id].is_known = true;
         }
     }
 
     /// Records a vote for `to` that was observed in messages.
-    pub(crate) fn grant(&mut self, server: usize, term: u64, to: usize, place: Place) {
-        let seen = LogLine {
+    pub(crate) fn record_grant(&mut self, server: usize, term: u64, to: usize, place: Place) {
+        let line = LogLine {
             server,
             incarnation: self.servers[server].starts,
             place,
-            grade: Grade::Broken,
+            grade: Grade::Definite,
         };
-        match self.vote(term, seen) {
-            None => self.first_vote(Vote {
+        match self.vote_in_term(term, line) {
+            None => self.record_first_vote(Vote {
                 term,
                 to,
-                is_kept: false,
-                seen,
+                is_leftover: false,
+                line,
             }),
             Some(before) if before.to != to => {
                 // Votes are recorded when the response arrives, and responses can be reordered.
-                let (to, then) = match before.seen.place <= place {
+                let (to, then) = match before.line.place <= place {
                     true => (before.to, to),
                     false => (to, before.to),
                 };
-                let broken = Broken::VotedTwice { term, to, then };
-                self.report_pair(broken, before.seen, seen);
+                let anomaly = Anomaly::VotedTwice { term, to, then };
+                self.report_pair(anomaly, before.line, line);
             }
             Some(_) => {}
         }
     }
 
     /// Returns all findings in detection order.
-    pub(crate) fn found(&self) -> &[Finding] {
+    pub(crate) fn all_findings(&self) -> &[Finding] {
         &self.findings
     }
 
     /// Discards all index-based state after the indexes turned out to be wrong.
-    pub(crate) fn forget_indexes(&mut self) {
-        self.begins.clear();
+    pub(crate) fn reset_indexes(&mut self) {
+        self.term_starts.clear();
         (self.committed, self.leader_commits) = (Vec::new(), Vec::new());
         for server in &mut self.servers {
-            server.forget_state();
+            server.clear_state();
         }
     }
 }

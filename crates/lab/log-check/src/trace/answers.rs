@@ -9,12 +9,12 @@ use trace::Call;
 
 use crate::describe::message;
 
-use super::outcome::{BrokenRule, Event, Moment};
+use super::outcome::{Event, Moment, TraceViolation};
 use super::request::{ClientRequest, Outcome};
 
 /// A response that violates linearizability.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct WrongAnswer {
+pub(super) struct InvalidResponse {
     flaw: Flaw,
     call: Call,
     client: u32,
@@ -64,28 +64,31 @@ enum Phase {
 
 /// Explains why the history of a key is not linearizable. `wrong` is the first request that cannot
 /// be linearized, and `others` are the remaining requests for the key.
-pub(super) fn explain<'a>(wrong: &'a ClientRequest, others: &[&'a ClientRequest]) -> BrokenRule {
+pub(super) fn explain<'a>(
+    wrong: &'a ClientRequest,
+    others: &[&'a ClientRequest],
+) -> TraceViolation {
     let all: Vec<&ClientRequest> = others.iter().copied().chain([wrong]).collect();
-    let refused = all.iter().copied();
-    let refused = refused.filter_map(|read| Some((read, refused_put(read, &all)?)));
-    let refused = refused.min_by_key(|(read, _)| read.asked);
-    let wrong = refused.map_or(wrong, |(read, _)| read);
+    let rejected = all.iter().copied();
+    let rejected = rejected.filter_map(|read| Some((read, find_rejected_put(read, &all)?)));
+    let rejected = rejected.min_by_key(|(read, _)| read.invoked);
+    let wrong = rejected.map_or(wrong, |(read, _)| read);
     let found = match (wrong.call, wrong.version) {
-        _ if refused.is_some() => refused.map(|(_, put)| (Flaw::RefusedPut, put)),
-        (Call::Get, Some(version)) => read_of_version(wrong, version, others),
-        (Call::Get | Call::Scan, None) => read(wrong, others),
-        (_, Some(version)) => put(wrong, version, others),
+        _ if rejected.is_some() => rejected.map(|(_, put)| (Flaw::RefusedPut, put)),
+        (Call::Get, Some(version)) => explain_versioned_read(wrong, version, others),
+        (Call::Get | Call::Scan, None) => explain_read(wrong, others),
+        (_, Some(version)) => explain_put(wrong, version, others),
         _ => None,
     };
     let (flaw, proof) = found.map_or((Flaw::NoOrder, None), |(flaw, proof)| (flaw, Some(proof)));
     let mut moments: Vec<(u64, Moment)> = Vec::new();
-    let mut add = |request: &ClientRequest, is_answer: bool| {
-        let at = if is_answer { request.answered } else { None };
-        let at = at.unwrap_or(request.asked);
-        moments.push((at.line, moment(request, at.us, is_answer)));
+    let mut add = |request: &ClientRequest, is_response: bool| {
+        let at = if is_response { request.completed } else { None };
+        let at = at.unwrap_or(request.invoked);
+        moments.push((at.line, client_moment(request, at.us, is_response)));
     };
     if let Some(proof) = proof {
-        add(proof, proof.answered.is_some());
+        add(proof, proof.completed.is_some());
     }
     // The trace does not record when a scan started.
     if wrong.call != Call::Scan {
@@ -94,149 +97,159 @@ pub(super) fn explain<'a>(wrong: &'a ClientRequest, others: &[&'a ClientRequest]
     add(wrong, true);
     moments.sort_by_key(|(line, _)| *line);
     let moments = moments.into_iter().map(|(_, moment)| moment).collect();
-    let answer = WrongAnswer {
+    let response = InvalidResponse {
         flaw,
         call: wrong.call,
         client: wrong.client,
-        key: shown(&wrong.key),
+        key: format_value(&wrong.key),
         version: wrong.version.unwrap_or(0),
         other: proof.map_or(0, |proof| proof.client),
     };
-    BrokenRule::of_answer(answer, moments)
+    TraceViolation::from_response(response, moments)
 }
 
 type Proof<'a> = Option<(Flaw, &'a ClientRequest)>;
 
 /// Returns the most recent request, which makes the clearest evidence.
-fn newest<'a>(requests: impl Iterator<Item = &'a &'a ClientRequest>) -> Option<&'a ClientRequest> {
-    let found = requests.max_by_key(|request| request.answered.unwrap_or(request.asked));
+fn most_recent<'a>(
+    requests: impl Iterator<Item = &'a &'a ClientRequest>,
+) -> Option<&'a ClientRequest> {
+    let found = requests.max_by_key(|request| request.completed.unwrap_or(request.invoked));
     found.copied()
 }
 
 /// Explains a bad read in a lab edition without versions.
-fn read<'a>(wrong: &ClientRequest, others: &'a [&'a ClientRequest]) -> Proof<'a> {
-    let writes = || others.iter().filter(|one| one.can_write());
-    let appends = || writes().filter(|one| one.call == Call::Append);
+fn explain_read<'a>(wrong: &ClientRequest, others: &'a [&'a ClientRequest]) -> Proof<'a> {
+    let writes = || others.iter().filter(|req| req.can_write());
+    let appends = || writes().filter(|req| req.call == Call::Append);
     // Whether only appends can have changed the key after `since`.
     let is_last_put = |since: &ClientRequest| {
-        let mut puts = writes().filter(|one| one.call != Call::Append && one.ask != since.ask);
+        let mut puts = writes().filter(|req| req.call != Call::Append && req.id != since.id);
         puts.all(|put| put.is_before(since))
     };
-    let earlier = || others.iter().filter(|one| one.is_before(wrong));
-    let is_missed = |one: &&&ClientRequest| {
-        one.can_write() && one.call != Call::Delete && !contains(&wrong.text, &one.text)
+    let earlier = || others.iter().filter(|req| req.is_before(wrong));
+    let is_missed = |req: &&&ClientRequest| {
+        req.can_write() && req.call != Call::Delete && !contains(&wrong.text, &req.text)
     };
-    if let Some(missed) = newest(earlier().filter(|one| is_missed(one) && is_last_put(one))) {
+    if let Some(missed) = most_recent(earlier().filter(|req| is_missed(req) && is_last_put(req))) {
         let flaw = match missed.call {
             Call::Append => Flaw::MissesAppend,
             _ => Flaw::MissesPut,
         };
         return Some((flaw, missed));
     }
-    let is_twice = |one: &&&ClientRequest| {
-        let others = || writes().filter(|other| other.ask != one.ask);
-        count(&wrong.text, &one.text) > 1 && !others().any(|other| contains(&other.text, &one.text))
+    let is_twice = |req: &&&ClientRequest| {
+        let others = || writes().filter(|other| other.id != req.id);
+        count_occurrences(&wrong.text, &req.text) > 1
+            && !others().any(|other| contains(&other.text, &req.text))
     };
-    if let Some(twice) = newest(appends().filter(is_twice)) {
+    if let Some(twice) = most_recent(appends().filter(is_twice)) {
         return Some((Flaw::AppendedTwice, twice));
     }
-    let has_read = |one: &&&ClientRequest| one.call == Call::Get && is_last_put(one);
-    let lacks = |one: &&&ClientRequest| has_read(one) && !wrong.text.starts_with(&one.text);
-    if let Some(read) = newest(earlier().filter(lacks)) {
+    let has_read = |req: &&&ClientRequest| req.call == Call::Get && is_last_put(req);
+    let lacks = |req: &&&ClientRequest| has_read(req) && !wrong.text.starts_with(&req.text);
+    if let Some(read) = most_recent(earlier().filter(lacks)) {
         return Some((Flaw::MissesRead, read));
     }
     if appends().next().is_some() {
         return None;
     }
     // The requests that may have written a value. The initial empty value has no writer.
-    let authors = |text: &Vec<u8>| {
+    let writers = |text: &Vec<u8>| {
         let text = text.clone();
-        writes().filter(move |one| one.text == text)
+        writes().filter(move |req| req.text == text)
     };
-    let is_older = |than: &ClientRequest| authors(&wrong.text).all(|one| one.is_before(than));
-    if !wrong.text.is_empty() && authors(&wrong.text).next().is_none() {
-        return Some((Flaw::Unwritten, newest(earlier())?));
+    let is_older = |than: &ClientRequest| writers(&wrong.text).all(|req| req.is_before(than));
+    if !wrong.text.is_empty() && writers(&wrong.text).next().is_none() {
+        return Some((Flaw::Unwritten, most_recent(earlier())?));
     }
-    let missed = |one: &&&ClientRequest| one.can_write() && one.text != wrong.text && is_older(one);
-    if let Some(missed) = newest(earlier().filter(missed)) {
+    let missed = |req: &&&ClientRequest| req.can_write() && req.text != wrong.text && is_older(req);
+    if let Some(missed) = most_recent(earlier().filter(missed)) {
         return Some((Flaw::MissesPut, missed));
     }
-    let is_newer = |one: &&&ClientRequest| {
-        let mut authors = authors(&one.text).peekable();
-        one.call == Call::Get
-            && one.text != wrong.text
-            && authors.peek().is_some()
-            && authors.all(|author| is_older(author))
+    let is_newer = |req: &&&ClientRequest| {
+        let mut writers = writers(&req.text).peekable();
+        req.call == Call::Get
+            && req.text != wrong.text
+            && writers.peek().is_some()
+            && writers.all(|writer| is_older(writer))
     };
-    newest(earlier().filter(is_newer)).map(|read| (Flaw::MissesRead, read))
+    most_recent(earlier().filter(is_newer)).map(|read| (Flaw::MissesRead, read))
 }
 
 /// Explains a bad read that returned `version`.
-fn read_of_version<'a>(
+fn explain_versioned_read<'a>(
     wrong: &ClientRequest,
     version: u64,
     others: &'a [&'a ClientRequest],
 ) -> Proof<'a> {
-    let is_done = |one: &&&ClientRequest| one.outcome == Outcome::Done;
+    let is_done = |req: &&&ClientRequest| req.outcome == Outcome::Done;
     let earlier = || {
         others
             .iter()
-            .filter(|one| one.is_before(wrong))
+            .filter(|req| req.is_before(wrong))
             .filter(is_done)
     };
-    let missed = earlier().filter(|one| one.call == Call::Put && one.version >= Some(version));
-    if let Some(missed) = newest(missed) {
+    let missed = earlier().filter(|req| req.call == Call::Put && req.version >= Some(version));
+    if let Some(missed) = most_recent(missed) {
         return Some((Flaw::MissesPut, missed));
     }
-    let newer = earlier().filter(|one| one.call == Call::Get && one.version > Some(version));
-    if let Some(read) = newest(newer) {
+    let newer = earlier().filter(|req| req.call == Call::Get && req.version > Some(version));
+    if let Some(read) = most_recent(newer) {
         return Some((Flaw::MissesRead, read));
     }
-    let is_author = |one: &&ClientRequest| one.call == Call::Put && one.text == wrong.text;
-    if version == 0 || others.iter().any(is_author) {
+    let is_writer = |req: &&ClientRequest| req.call == Call::Put && req.text == wrong.text;
+    if version == 0 || others.iter().any(is_writer) {
         return None;
     }
-    Some((Flaw::Unwritten, newest(earlier())?))
+    Some((Flaw::Unwritten, most_recent(earlier())?))
 }
 
 /// Returns the put that wrote the value of `read`, if that put was reported as rejected.
-fn refused_put<'a>(read: &ClientRequest, all: &[&'a ClientRequest]) -> Option<&'a ClientRequest> {
+fn find_rejected_put<'a>(
+    read: &ClientRequest,
+    all: &[&'a ClientRequest],
+) -> Option<&'a ClientRequest> {
     let before = read
         .version
         .filter(|_| read.call == Call::Get)?
         .checked_sub(1)?;
-    let is_author = |one: &&&ClientRequest| {
-        one.call == Call::Put && one.version == Some(before) && one.text == read.text
+    let is_writer = |req: &&&ClientRequest| {
+        req.call == Call::Put && req.version == Some(before) && req.text == read.text
     };
-    let authors = || all.iter().filter(is_author);
-    match authors().any(|one| one.can_write()) {
+    let writers = || all.iter().filter(is_writer);
+    match writers().any(|req| req.can_write()) {
         true => None,
-        false => authors().next().copied(),
+        false => writers().next().copied(),
     }
 }
 
 /// Explains a bad result of a put that expected `version`.
-fn put<'a>(wrong: &ClientRequest, version: u64, others: &'a [&'a ClientRequest]) -> Proof<'a> {
+fn explain_put<'a>(
+    wrong: &ClientRequest,
+    version: u64,
+    others: &'a [&'a ClientRequest],
+) -> Proof<'a> {
     let puts = || {
         others
             .iter()
-            .filter(|one| one.call == Call::Put && one.can_write())
+            .filter(|req| req.call == Call::Put && req.can_write())
     };
-    let at = |version| puts().filter(move |one| one.version == Some(version));
+    let at = |version| puts().filter(move |req| req.version == Some(version));
     if wrong.outcome == Outcome::Done {
-        let done = at(version).filter(|one| one.outcome == Outcome::Done);
-        return newest(done).map(|other| (Flaw::TwoPuts, other));
+        let done = at(version).filter(|req| req.outcome == Outcome::Done);
+        return most_recent(done).map(|other| (Flaw::TwoPuts, other));
     }
     // Look for proof that the key had this version and that no other put can have changed it.
-    let gives = |one: &&&ClientRequest| match one.call {
-        Call::Get => one.version == Some(version),
-        _ => one.version.map(|before| before.saturating_add(1)) == Some(version),
+    let proves_version = |req: &&&ClientRequest| match req.call {
+        Call::Get => req.version == Some(version),
+        _ => req.version.map(|before| before.saturating_add(1)) == Some(version),
     };
-    let earlier = others.iter().filter(|one| one.is_before(wrong));
-    let known = newest(
+    let earlier = others.iter().filter(|req| req.is_before(wrong));
+    let known = most_recent(
         earlier
-            .filter(|one| one.outcome == Outcome::Done)
-            .filter(gives),
+            .filter(|req| req.outcome == Outcome::Done)
+            .filter(proves_version),
     )?;
     at(version)
         .next()
@@ -245,11 +258,11 @@ fn put<'a>(wrong: &ClientRequest, version: u64, others: &'a [&'a ClientRequest])
 }
 
 fn contains(text: &[u8], part: &[u8]) -> bool {
-    part.is_empty() || count(text, part) > 0
+    part.is_empty() || count_occurrences(text, part) > 0
 }
 
 /// Counts the non-overlapping occurrences of `part`.
-fn count(text: &[u8], part: &[u8]) -> usize {
+fn count_occurrences(text: &[u8], part: &[u8]) -> usize {
     let (mut at, mut count) = (0, 0);
     while let Some(first) = part.first()
         && let Some(next) = text[at..].iter().position(|byte| byte == first)
@@ -262,50 +275,50 @@ fn count(text: &[u8], part: &[u8]) -> usize {
     count
 }
 
-fn moment(request: &ClientRequest, us: u64, is_answer: bool) -> Moment {
+fn client_moment(request: &ClientRequest, us: u64, is_response: bool) -> Moment {
     let state = match request.outcome {
-        Outcome::Refused if is_answer => Phase::Refused,
-        _ if is_answer => Phase::Done,
+        Outcome::Rejected if is_response => Phase::Refused,
+        _ if is_response => Phase::Done,
         _ => Phase::Asks,
     };
     Moment {
         us,
         server: request.client,
-        is_proof: is_answer,
+        is_proof: is_response,
         code: request.code.clone(),
         event: Event::Client(Exchange {
             call: request.call,
-            key: shown(&request.key),
-            text: shown(&request.text),
+            key: format_value(&request.key),
+            text: format_value(&request.text),
             state,
         }),
     }
 }
 
 /// Maximum characters shown of a key or value. The end is kept, because it is the newest part.
-const SHOWN_MAX: usize = 24;
+const MAX_DISPLAY_CHARS: usize = 24;
 
 /// Decodes raftkit's percent-encoding (such as `%22`) and truncates the text for display.
-fn shown(text: &[u8]) -> String {
+fn format_value(text: &[u8]) -> String {
     let mut bytes = Vec::new();
-    let mut left = text;
-    while let Some((first, rest)) = left.split_first() {
+    let mut remaining = text;
+    while let Some((first, rest)) = remaining.split_first() {
         let code = rest.get(..2).filter(|_| *first == b'%');
         let code = code.and_then(|code| std::str::from_utf8(code).ok());
         let byte = code.and_then(|code| u8::from_str_radix(code, 16).ok());
         bytes.push(byte.unwrap_or(*first));
-        left = if byte.is_some() { &rest[2..] } else { rest };
+        remaining = if byte.is_some() { &rest[2..] } else { rest };
     }
     let text = String::from_utf8_lossy(&bytes);
     let count = text.chars().count();
-    if count <= SHOWN_MAX {
+    if count <= MAX_DISPLAY_CHARS {
         return text.into_owned();
     }
-    let end: String = text.chars().skip(count - SHOWN_MAX).collect();
+    let end: String = text.chars().skip(count - MAX_DISPLAY_CHARS).collect();
     format!("…{end}")
 }
 
-impl WrongAnswer {
+impl InvalidResponse {
     pub(super) fn title(&self) -> Message {
         let call = match self.call {
             Call::Get => "Get",
@@ -333,7 +346,7 @@ impl WrongAnswer {
     }
 
     /// Returns the message keys of the run-independent summary and of the advice.
-    pub(super) const fn kind(&self) -> (&'static str, &'static str) {
+    pub(super) const fn summary_keys(&self) -> (&'static str, &'static str) {
         match self.flaw {
             Flaw::MissesPut if matches!(self.call, Call::Scan) => {
                 ("summary-client-misses", "advice-client-scan-after-writes")

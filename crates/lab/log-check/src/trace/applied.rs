@@ -2,50 +2,51 @@
 
 use trace::Applied;
 
-use crate::finding::Broken;
+use crate::finding::Anomaly;
 
 use super::cluster::Cluster;
 use super::server::Observation;
 
 /// Maximum number of applied commands kept for comparison.
-const COMMANDS_MAX: usize = 200_000;
+const MAX_COMMANDS: usize = 200_000;
 
 impl Cluster {
-    pub(super) fn applied(&mut self, id: usize, message: Applied, text: &[u8]) {
-        let state = self.servers[id].now().map_or(0, |now| now.step);
+    pub(super) fn on_applied(&mut self, id: usize, message: Applied, text: &[u8]) {
+        let state = self.servers[id].current().map_or(0, |now| now.step);
         let step = self.steps.push((self.now, id), state, None, text);
         match message {
             Applied::Command { index, hash } if index > 0 => {
-                self.in_order(id, index, step);
-                self.same_command(id, (index, hash), step);
-                self.is_committed(id, index, step);
-                self.progress.applied(id, index, self.now);
+                self.check_apply_order(id, index, step);
+                self.check_same_command(id, (index, hash), step);
+                self.defer_commit_check(id, index, step);
+                self.progress.on_applied(id, index, self.now);
             }
             Applied::Snapshot { index } => {
-                self.progress.applied(id, index.unwrap_or(0), self.now);
+                self.progress.on_applied(id, index.unwrap_or(0), self.now);
                 let service = &mut self.servers[id].service;
-                service.overtaken = None;
-                if let Some((snapshot, last)) = index.zip(service.last.max(service.jump))
+                service.reordered = None;
+                if let Some((snapshot, last)) =
+                    index.zip(service.last.max(service.delivered_snapshot))
                     && last > snapshot
                     && service.step > 0
                 {
                     // If the server received the snapshot only later, or the service already had
                     // it, then the snapshot is stale rather than reordered.
                     let is_known = service.newest_snapshot >= snapshot;
-                    let (broken, second) = if is_known || service.snapshot_then < snapshot {
+                    let (anomaly, second) = if is_known || service.snapshot_at_apply < snapshot {
                         let (index, commit) = (snapshot, last);
-                        (Broken::OldSnapshot { index, commit }, step)
+                        (Anomaly::OldSnapshot { index, commit }, step)
                     } else {
                         let index = last;
                         (
-                            Broken::AppliedBeforeSnapshot { index, snapshot },
+                            Anomaly::AppliedBeforeSnapshot { index, snapshot },
                             service.step,
                         )
                     };
                     let steps = (service.step, second);
-                    service.overtaken = Some((broken, steps));
+                    service.reordered = Some((anomaly, steps));
                 }
-                service.jump = index;
+                service.delivered_snapshot = index;
                 service.step = step;
                 service.snapshot = service.snapshot.max(index.unwrap_or(0));
                 service.newest_snapshot = service.newest_snapshot.max(index.unwrap_or(0));
@@ -58,54 +59,56 @@ impl Cluster {
         }
     }
 
-    fn in_order(&mut self, id: usize, index: u64, step: u32) {
-        let begins_at_one = self.servers[id]
-            .now()
+    fn check_apply_order(&mut self, id: usize, index: u64, step: u32) {
+        let starts_at_one = self.servers[id]
+            .current()
             .is_some_and(|now| now.log.is_known() && now.log.first() == 0);
-        let snapshot = self.servers[id].now().map_or(0, Observation::snapshot);
+        let snapshot = self.servers[id].current().map_or(0, Observation::snapshot);
         let service = &mut self.servers[id].service;
         let old = *service;
-        service.snapshot_then = snapshot;
+        service.snapshot_at_apply = snapshot;
         (service.last, service.step) = (Some(index), step);
-        service.jump.take_if(|jump| index > *jump);
-        if std::mem::take(&mut service.has_unknown) && !begins_at_one {
+        service
+            .delivered_snapshot
+            .take_if(|delivered_snapshot| index > *delivered_snapshot);
+        if std::mem::take(&mut service.has_unknown) && !starts_at_one {
             return;
         }
         let steps = (if old.step > 0 { old.step } else { step }, step);
-        if let Some(snapshot) = old.jump {
-            let broken = match index <= snapshot {
-                true => Broken::AppliedAfterSnapshot { index, snapshot },
-                false => self.left_out(id, snapshot.saturating_add(1), index),
+        if let Some(snapshot) = old.delivered_snapshot {
+            let anomaly = match index <= snapshot {
+                true => Anomaly::AppliedAfterSnapshot { index, snapshot },
+                false => self.classify_gap(id, snapshot.saturating_add(1), index),
             };
-            let overtaken = &mut self.servers[id].service.overtaken;
+            let reordered = &mut self.servers[id].service.reordered;
             if index == snapshot.saturating_add(1) {
-                *overtaken = None;
+                *reordered = None;
             } else {
-                overtaken.get_or_insert((broken, steps));
+                reordered.get_or_insert((anomaly, steps));
             }
             return;
         }
         // After a restart, all entries after the snapshot are applied again.
-        let is_new = old.snapshot == 0 && begins_at_one && !old.is_restored;
+        let is_new = old.snapshot == 0 && starts_at_one && !old.is_restored;
         let Some(last) = old.last.or(is_new.then_some(0)) else {
             return;
         };
         let next = last.saturating_add(1);
         if index <= last {
-            self.violation(Broken::AppliedAgain { index, last }, steps, (id, id));
+            self.report(Anomaly::AppliedAgain { index, last }, steps, (id, id));
         } else if index > next {
-            self.violation(self.left_out(id, next, index), steps, (id, id));
+            self.report(self.classify_gap(id, next, index), steps, (id, id));
         }
     }
 
     /// Classifies a gap in the applied entries. The server may have a snapshot that covers the gap
     /// but was not delivered to the service.
-    fn left_out(&self, id: usize, next: u64, index: u64) -> Broken {
-        let state = self.servers[id].now();
+    fn classify_gap(&self, id: usize, next: u64, index: u64) -> Anomaly {
+        let state = self.servers[id].current();
         let snapshot = state.map_or(0, Observation::snapshot);
         match snapshot >= next && snapshot < index {
-            true => Broken::AppliedBeforeSnapshot { index, snapshot },
-            false => Broken::AppliedGap {
+            true => Anomaly::AppliedBeforeSnapshot { index, snapshot },
+            false => Anomaly::AppliedGap {
                 index: next,
                 next: index,
             },
@@ -115,17 +118,17 @@ impl Cluster {
     /// Handles a tester message about out-of-order applies, such as "server 2 apply out of order,
     /// expected index 300, got 310" or "server 2 applies 310 after 299".
     pub(super) fn on_out_of_order_apply(&mut self, text: &str) {
-        let after = |words: &str| {
-            let (_, rest) = text.split_once(words)?;
-            let digits = rest.split(|sign: char| !sign.is_ascii_digit()).next()?;
+        let after = |prefix: &str| {
+            let (_, rest) = text.split_once(prefix)?;
+            let digits = rest.split(|ch: char| !ch.is_ascii_digit()).next()?;
             digits.parse::<u64>().ok()
         };
         let server = after("server ");
-        let is_meant = |id: usize| server.is_none_or(|server| server == id as u64);
-        let meant = (0..self.servers.len()).filter(|id| is_meant(*id));
-        let overtaken = meant.filter_map(|id| Some((id, self.servers[id].service.overtaken?)));
-        if let Some((id, (broken, steps))) = overtaken.max_by_key(|(_, (_, steps))| *steps) {
-            self.violation(broken, steps, (id, id));
+        let is_named = |id: usize| server.is_none_or(|server| server == id as u64);
+        let named = (0..self.servers.len()).filter(|id| is_named(*id));
+        let reordered = named.filter_map(|id| Some((id, self.servers[id].service.reordered?)));
+        if let Some((id, (anomaly, steps))) = reordered.max_by_key(|(_, (_, steps))| *steps) {
+            self.report(anomaly, steps, (id, id));
             return;
         }
         let numbers = (server, after("expected index "), after("got "));
@@ -139,32 +142,32 @@ impl Cluster {
         };
         // The tester's applier from a previous incarnation can record its last index after the
         // restart. Duplicates within this incarnation are detected without the tester.
-        let state = self.servers[id].now();
+        let state = self.servers[id].current();
         let snapshot = state.map_or(0, Observation::snapshot).max(service.snapshot);
         if index < next && next > snapshot.saturating_add(1) {
             return;
         }
-        let broken = match index > next {
-            true => self.left_out(id, next, index),
-            false => Broken::AppliedAgain {
+        let anomaly = match index > next {
+            true => self.classify_gap(id, next, index),
+            false => Anomaly::AppliedAgain {
                 index,
                 last: next.saturating_sub(1),
             },
         };
-        self.violation(broken, (service.step, service.step), (id, id));
+        self.report(anomaly, (service.step, service.step), (id, id));
     }
 
-    fn same_command(&mut self, id: usize, (index, hash): (u64, u64), step: u32) {
+    fn check_same_command(&mut self, id: usize, (index, hash): (u64, u64), step: u32) {
         match self.commands.get(&index).copied() {
             Some((other, server, first)) if other != hash => {
-                self.violation(
-                    Broken::CommandsDiffer { index },
+                self.report(
+                    Anomaly::CommandsDiffer { index },
                     (first, step),
                     (server, id),
                 );
             }
             Some(_) => {}
-            None if self.commands.len() < COMMANDS_MAX => {
+            None if self.commands.len() < MAX_COMMANDS => {
                 self.commands.insert(index, (hash, id, step));
             }
             None => {}
@@ -173,9 +176,9 @@ impl Cluster {
 
     /// Flags an entry that may have been applied before it was committed. The check is deferred,
     /// because the state line comes later if the server applies while holding its lock.
-    fn is_committed(&mut self, id: usize, index: u64, step: u32) {
+    fn defer_commit_check(&mut self, id: usize, index: u64, step: u32) {
         let server = &mut self.servers[id];
-        let commit = server.now().and_then(|now| now.commit);
+        let commit = server.current().and_then(|now| now.commit);
         if commit.is_some_and(|commit| commit < index) && server.early.is_none() {
             server.early = Some((index, step));
         }
@@ -183,18 +186,20 @@ impl Cluster {
 
     /// Handles an applied entry that is still uncommitted in the server's next state. This is only
     /// reported if the entry is not on a majority.
-    pub(super) fn applied_early(
+    pub(super) fn check_early_apply(
         &mut self,
         id: usize,
         (applied, commit): (u64, u64),
         steps: (u32, u32),
     ) {
-        let term = self.servers[id].now().and_then(|now| now.log.term(applied));
+        let term = self.servers[id]
+            .current()
+            .and_then(|now| now.log.term(applied));
         if let Some(term) = term
-            && self.is_on_few(id, applied, term).is_some()
+            && self.minority_replicas(id, applied, term).is_some()
         {
-            let broken = Broken::AppliedBeyondCommit { applied, commit };
-            self.violation(broken, steps, (id, id));
+            let anomaly = Anomaly::AppliedBeyondCommit { applied, commit };
+            self.report(anomaly, steps, (id, id));
         }
     }
 }

@@ -10,20 +10,20 @@ use trace::{Disk, Field, Kind, Line, Saved, StateLine, StoreLine, Timed, VoteEnc
 
 use crate::checker::Group;
 use crate::claim::{Claim, Source};
-use crate::finding::Broken;
+use crate::finding::Anomaly;
 use crate::place::Place;
 
 use super::messages::Message;
-use super::server::{LateAnswer, Observation, Server};
-use super::steps::{Handled, Steps};
+use super::server::{Observation, Server, StaleResponse};
+use super::steps::{HandledRpc, Steps};
 
 /// Maximum servers per group. Additional servers are not checked.
-pub(super) const SERVERS_MAX: usize = 64;
+pub(super) const MAX_SERVERS: usize = 64;
 
 /// A violation proved by two trace lines.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Violation {
-    pub(super) broken: Broken,
+    pub(super) anomaly: Anomaly,
     /// The step numbers of the two lines, in order. They may be equal.
     pub(super) steps: (u32, u32),
     /// The servers named in the description.
@@ -38,19 +38,19 @@ pub(super) struct Cluster {
     pub(super) size: usize,
     rules: Group,
     /// Number of findings from `rules` that have been processed.
-    taken: usize,
+    processed: usize,
     pub(super) servers: Vec<Server>,
-    /// Whether some servers exceed `SERVERS_MAX`. One of them may be the leader.
-    pub(super) has_unjudged: bool,
+    /// Whether some servers exceed `MAX_SERVERS`. One of them may be the leader.
+    pub(super) has_unchecked: bool,
     pub(super) steps: Steps,
     vote_encoding: VoteEncoding,
     pub(super) messages: BTreeMap<u64, Message>,
     pub(super) violations: Vec<Violation>,
     pub(super) now: u64,
     /// Servers whose latest state has not been checked yet.
-    unsettled: Vec<usize>,
+    unchecked: Vec<usize>,
     /// Whether `Start` has confirmed the log indexes, without and with a snapshot.
-    is_proved: [bool; 2],
+    is_confirmed: [bool; 2],
     /// Whether the reported commit index is reliable.
     has_commits: bool,
     /// Whether the implementation has a commit index field. If not, raftkit reports the index
@@ -81,17 +81,17 @@ impl Cluster {
     pub(super) fn new(cut: BTreeMap<(usize, usize), u64>) -> Self {
         Self {
             size: 0,
-            rules: Group::traced(0),
-            taken: 0,
+            rules: Group::for_trace(0),
+            processed: 0,
             servers: Vec::new(),
-            has_unjudged: false,
+            has_unchecked: false,
             steps: Steps::default(),
             vote_encoding: VoteEncoding::default(),
             messages: BTreeMap::new(),
             violations: Vec::new(),
             now: 0,
-            unsettled: Vec::new(),
-            is_proved: [false; 2],
+            unchecked: Vec::new(),
+            is_confirmed: [false; 2],
             has_commits: true,
             has_commit_field: true,
             has_late_logs: false,
@@ -107,73 +107,76 @@ impl Cluster {
     }
 
     fn grow(&mut self, size: usize) {
-        let size = size.min(SERVERS_MAX);
+        let size = size.min(MAX_SERVERS);
         if size > self.servers.len() {
             self.servers.resize_with(size, Server::default);
-            self.rules.introduce(size);
+            self.rules.grow_to(size);
         }
     }
 
-    /// Returns the index of a server, or `None` if it exceeds `SERVERS_MAX`.
-    pub(super) fn server(&mut self, id: u32) -> Option<usize> {
-        let id = usize::try_from(id).ok().filter(|id| *id < SERVERS_MAX);
-        self.has_unjudged |= id.is_none();
+    /// Returns the index of a server, or `None` if it exceeds `MAX_SERVERS`.
+    pub(super) fn server_index(&mut self, id: u32) -> Option<usize> {
+        let id = usize::try_from(id).ok().filter(|id| *id < MAX_SERVERS);
+        self.has_unchecked |= id.is_none();
         let id = id?;
         self.grow(id + 1);
         Some(id)
     }
 
     /// Returns the index of a server, or `None` unless `incarnation` is current and running.
-    fn running(&mut self, id: u32, incarnation: u64) -> Option<usize> {
-        let id = self.server(id)?;
-        self.servers[id].accepts(incarnation).then_some(id)
+    fn running_index(&mut self, id: u32, incarnation: u64) -> Option<usize> {
+        let id = self.server_index(id)?;
+        self.servers[id].sync_incarnation(incarnation).then_some(id)
     }
 
     /// Returns the number of distinct terms seen.
-    pub(super) fn terms(&self) -> usize {
-        self.rules.progress.terms()
+    pub(super) fn term_count(&self) -> usize {
+        self.rules.progress.term_count()
     }
 
     /// Processes the next event. `text` is the raw line.
-    pub(super) fn take(&mut self, timed: &Timed<'_>, text: &[u8]) {
+    pub(super) fn handle_event(&mut self, timed: &Timed<'_>, text: &[u8]) {
         self.advance(timed.us);
         // Lines about unchecked servers and stopped incarnations are ignored.
-        let _ = self.line(&timed.line, text);
+        let _ = self.apply_event(&timed.line, text);
     }
 
-    fn line(&mut self, line: &Line<'_>, text: &[u8]) -> Option<()> {
+    fn apply_event(&mut self, line: &Line<'_>, text: &[u8]) -> Option<()> {
         match *line {
             Line::State(ref state) => {
-                let id = self.running(state.server, state.incarnation)?;
-                self.state(id, state, text);
+                let id = self.running_index(state.server, state.incarnation)?;
+                self.on_state(id, state, text);
             }
             Line::Request(ref request) => {
-                let ends = (self.server(request.from)?, self.server(request.to)?);
-                self.request(ends, request, text);
+                let ends = (
+                    self.server_index(request.from)?,
+                    self.server_index(request.to)?,
+                );
+                self.on_request(ends, request, text);
             }
-            Line::Progress { rpc, ref step } => self.message(rpc, step, text),
+            Line::Progress { rpc, ref step } => self.on_progress(rpc, step, text),
             Line::Start {
                 server,
                 incarnation,
                 size,
                 ..
             } => {
-                let id = self.server(server)?;
+                let id = self.server_index(server)?;
                 self.size = self.size.max(usize::try_from(size).ok()?);
-                self.start(id, incarnation, text);
-                self.servers[id].began_outside = size == 0;
+                self.on_start(id, incarnation, text);
+                self.servers[id].is_uninitialized = size == 0;
             }
             Line::Crash {
                 server,
                 incarnation,
                 ..
             } => {
-                let id = self.server(server)?;
+                let id = self.server_index(server)?;
                 if self.servers[id].incarnation == incarnation {
-                    self.settle(id);
+                    self.check_state(id);
                     self.servers[id].is_up = false;
-                    self.forget_requests(id);
-                    self.progress.stops(id, self.now);
+                    self.drop_requests(id);
+                    self.progress.on_stop(id, self.now);
                 }
             }
             Line::Command {
@@ -182,53 +185,55 @@ impl Cluster {
                 term,
                 ..
             } => {
-                let id = self.server(server)?;
-                self.command(id, (index, term));
+                let id = self.server_index(server)?;
+                self.on_command(id, (index, term));
             }
             Line::Applied {
                 server,
                 incarnation,
                 message,
             } => {
-                let id = self.running(server, incarnation)?;
-                self.applied(id, message, text);
+                let id = self.running_index(server, incarnation)?;
+                self.on_applied(id, message, text);
             }
             Line::Saved {
                 server,
                 incarnation,
                 disk,
             } => {
-                let id = self.running(server, incarnation)?;
-                self.saved(id, disk);
+                let id = self.running_index(server, incarnation)?;
+                self.on_saved(id, disk);
             }
-            _ => return self.rare_line(line, text),
+            _ => return self.handle_rare_event(line, text),
         }
         Some(())
     }
 
     /// Handles the less common events.
-    fn rare_line(&mut self, line: &Line<'_>, text: &[u8]) -> Option<()> {
+    fn handle_rare_event(&mut self, line: &Line<'_>, text: &[u8]) -> Option<()> {
         match *line {
             Line::Snapshot { server, index } => {
-                let id = self.server(server)?;
+                let id = self.server_index(server)?;
                 let service = &mut self.servers[id].service;
                 service.snapshot = service.snapshot.max(index);
                 service.newest_snapshot = service.newest_snapshot.max(index);
             }
-            Line::Counted {
+            Line::StaleMatch {
                 server,
                 incarnation,
                 term,
                 follower,
-                of,
+                request_term,
                 index,
                 ..
             } => {
-                let (id, follower) = (self.server(server)?, self.server(follower)?);
+                let (id, follower) = (self.server_index(server)?, self.server_index(follower)?);
                 // Entries in a snapshot are already committed, so a wrong count is harmless.
-                let snapshot = self.servers[id].now().map_or(0, Observation::snapshot);
-                if self.servers[id].accepts(incarnation) && !(1..=snapshot).contains(&index) {
-                    self.counts_outdated((id, follower), (term, of), text);
+                let snapshot = self.servers[id].current().map_or(0, Observation::snapshot);
+                if self.servers[id].sync_incarnation(incarnation)
+                    && !(1..=snapshot).contains(&index)
+                {
+                    self.on_stale_match((id, follower), (term, request_term), text);
                 }
             }
             Line::Timer {
@@ -236,24 +241,24 @@ impl Cluster {
                 incarnation,
                 causes,
             } => {
-                let id = self.running(server, incarnation)?;
-                self.restarts_timer(id, causes.function, text);
+                let id = self.running_index(server, incarnation)?;
+                self.on_timer_reset(id, causes.function, text);
             }
             Line::Store(StoreLine {
                 server,
                 saved: Saved::Region { is_removed, .. },
                 ..
             }) if is_removed => {
-                let id = self.server(server)?;
+                let id = self.server_index(server)?;
                 self.servers[id].is_removed = true;
-                self.progress.stops(id, self.now);
+                self.progress.on_stop(id, self.now);
             }
             Line::Kit(ref names) => self.has_commit_field = names.get(Field::Commit).is_some(),
-            Line::Shift { .. } => self.forget_indexes(),
+            Line::Shift { .. } => self.reset_indexes(),
             Line::Link {
                 from, to, is_up, ..
             } => {
-                let link = (self.server(from)?, self.server(to)?);
+                let link = (self.server_index(from)?, self.server_index(to)?);
                 if is_up {
                     self.cut.remove(&link);
                 } else {
@@ -267,20 +272,20 @@ impl Cluster {
     }
 
     /// Handles a server start or restart.
-    fn start(&mut self, id: usize, incarnation: u64, text: &[u8]) {
+    fn on_start(&mut self, id: usize, incarnation: u64, text: &[u8]) {
         self.grow(self.size);
         if incarnation > self.servers[id].incarnation {
-            self.settle(id);
-            self.forget_requests(id);
+            self.check_state(id);
+            self.drop_requests(id);
             self.servers[id].start(incarnation);
-            self.progress.starts(id, self.now);
+            self.progress.on_start(id, self.now);
             // Keep the line for explanations.
             self.steps.push((self.now, id), 0, None, text);
         }
     }
 
     /// Records that a server has persisted its state, so it may send its pending responses.
-    fn saved(&mut self, id: usize, disk: Disk) {
+    fn on_saved(&mut self, id: usize, disk: Disk) {
         self.servers[id].disk = Some(disk);
         for rpc in &self.servers[id].open {
             if let Some(message) = self.messages.get_mut(rpc) {
@@ -298,35 +303,35 @@ impl Cluster {
     fn advance(&mut self, us: u64) {
         if us > self.now {
             self.now = us;
-            for id in std::mem::take(&mut self.unsettled) {
-                self.settle(id);
+            for id in std::mem::take(&mut self.unchecked) {
+                self.check_state(id);
                 self.check_promises(id);
             }
         }
     }
 
     /// Handles a state line.
-    fn state(&mut self, id: usize, state: &StateLine<'_>, text: &[u8]) {
-        let handled = self.handled_by(id, state.causes.function);
-        let before = self.servers[id].now().map_or(0, |now| now.step);
+    fn on_state(&mut self, id: usize, state: &StateLine<'_>, text: &[u8]) {
+        let handled = self.handled_request(id, state.causes.function);
+        let before = self.servers[id].current().map_or(0, |now| now.step);
         let step = self.steps.push((self.now, id), before, handled, text);
-        let mut now = Observation::of(state, step, self.now);
+        let mut now = Observation::new(state, step, self.now);
         if now.unordered_last.is_some() && !self.has_unordered_logs {
-            now.state.forget_log();
+            now.state.clear_log();
         }
-        let old = self.servers[id].now().cloned();
+        let old = self.servers[id].current().cloned();
         self.check_commit_field(id, old.as_ref(), &now, handled);
         if now.members.is_some() {
             // TinyKV reports its log indexes directly.
-            self.is_proved = [true; 2];
+            self.is_confirmed = [true; 2];
         }
         self.enter_term(id, old.as_ref(), &now);
         if let Some(old) = &old {
-            self.log_changes(id, old, &now);
+            self.on_log_change(id, old, &now);
         }
-        let voted = self.ballot(now.vote);
+        let voted = self.decode_vote(now.vote);
         let server = &mut self.servers[id];
-        server.owed.settle(&now, voted);
+        server.unverified.clear_satisfied(&now, voted);
         server
             .promises
             .entry
@@ -341,7 +346,7 @@ impl Cluster {
         server.has_reported = true;
         let is_new_term = old.as_ref().is_none_or(|old| old.term != now.term);
         server.state = Some(now);
-        self.learn_members(id, is_new_term);
+        self.record_members(id, is_new_term);
         let old = old.as_ref();
         if old.is_none_or(|old| (old.term, old.vote) != (state.term, state.vote)) {
             let server = &mut self.servers[id];
@@ -349,15 +354,15 @@ impl Cluster {
             if old.is_some_and(|old| old.vote != state.vote) {
                 server.chose_vote = handled.is_none();
             }
-            self.votes(id, voted, old);
+            self.on_vote_change(id, voted, old);
         }
-        self.resolve(id);
-        self.leads_without_region(id, old);
-        self.leads_alone(id);
-        self.committed_by_few(id, old);
-        self.progress.state(id, &self.servers[id], self.now);
-        if !self.unsettled.contains(&id) {
-            self.unsettled.push(id);
+        self.run_deferred_checks(id);
+        self.check_uninitialized_leader(id, old);
+        self.confirm_sole_leader(id);
+        self.check_commit_quorum(id, old);
+        self.progress.on_state(id, &self.servers[id], self.now);
+        if !self.unchecked.contains(&id) {
+            self.unchecked.push(id);
         }
     }
 
@@ -368,19 +373,20 @@ impl Cluster {
         id: usize,
         old: Option<&Observation>,
         now: &Observation,
-        by: Option<Handled>,
+        by: Option<HandledRpc>,
     ) {
         let is_beyond = |state: &Observation| state.last.is_some() && state.commit > state.last;
         let is_append = by.is_some_and(|by| by.kind == Kind::Append);
-        let cuts = is_append && old.is_some_and(|old| now.last < old.last && !is_beyond(old));
+        let truncates = is_append && old.is_some_and(|old| now.last < old.last && !is_beyond(old));
         let server = &mut self.servers[id];
-        server.has_cut_committed = is_beyond(now) && (cuts || server.has_cut_committed);
-        let leads_beyond = now.is_leader() && is_beyond(now) && !server.has_cut_committed;
-        let begins_beyond = old.is_none() && now.last == Some(0) && is_beyond(now);
+        server.has_lost_committed = is_beyond(now) && (truncates || server.has_lost_committed);
+        let leads_beyond = now.is_leader() && is_beyond(now) && !server.has_lost_committed;
+        let starts_beyond = old.is_none() && now.last == Some(0) && is_beyond(now);
         // While handling a message, a decrease may instead come from a stale snapshot.
-        let falls = by.is_none() && old.is_some_and(|old| now.fell_with_snapshot(old));
-        if leads_beyond || begins_beyond || falls {
-            self.distrust_commits();
+        let decreases =
+            by.is_none() && old.is_some_and(|old| now.commit_decreased_by_snapshot(old));
+        if leads_beyond || starts_beyond || decreases {
+            self.disable_commit_checks();
         }
     }
 
@@ -389,7 +395,7 @@ impl Cluster {
         if old.is_none_or(|old| old.term != now.term) {
             server.term_step = now.step;
             server.log_end = None;
-            server.late_answers.clear();
+            server.stale_responses.clear();
             let led = old.filter(|old| old.is_leader() && now.is_leader());
             server.led_before = led.map(|old| old.term);
             server.never_led = true;
@@ -403,9 +409,9 @@ impl Cluster {
 
     /// Attributes a follower's log change to the request that it is handling. If there is none, its
     /// states are delayed.
-    fn log_changes(&mut self, id: usize, old: &Observation, now: &Observation) {
+    fn on_log_change(&mut self, id: usize, old: &Observation, now: &Observation) {
         // Compaction can happen at any time.
-        let is_compacted = old.last == now.last && old.log.conflict(&now.log).is_none();
+        let is_compacted = old.last == now.last && old.log.first_conflict(&now.log).is_none();
         if old.is_leader() || now.is_leader() || is_compacted || !old.log.is_known() {
             return;
         }
@@ -431,9 +437,9 @@ impl Cluster {
     }
 
     /// Runs the state checks on a server's latest state.
-    pub(super) fn settle(&mut self, id: usize) {
+    pub(super) fn check_state(&mut self, id: usize) {
         let server = &self.servers[id];
-        let Some(now) = server.now() else {
+        let Some(now) = server.current() else {
             return;
         };
         let (name, incarnation) = (id.to_string(), server.incarnation.to_string());
@@ -449,76 +455,76 @@ impl Cluster {
             us: Some(now.us),
             ..Claim::default()
         };
-        let place = place(now.step);
-        if !self.rules.take(&claim, place) {
+        let place = step_position(now.step);
+        if !self.rules.process(&claim, place) {
             // All servers have restarted with empty state.
-            self.rules = Group::traced(self.servers.len());
-            self.taken = 0;
-            self.rules.take(&claim, place);
+            self.rules = Group::for_trace(self.servers.len());
+            self.processed = 0;
+            self.rules.process(&claim, place);
         }
         self.collect_findings();
     }
 
     /// Records a vote that was granted at `step`.
-    pub(super) fn grant(&mut self, id: usize, term: u64, to: usize, step: u32) {
-        self.settle(id);
+    pub(super) fn record_grant(&mut self, id: usize, term: u64, to: usize, step: u32) {
+        self.check_state(id);
         if step > 0 {
-            self.rules.grant(id, term, to, place(step));
+            self.rules.record_grant(id, term, to, step_position(step));
             self.collect_findings();
         }
     }
 
     /// Collects new findings from `rules`.
     fn collect_findings(&mut self) {
-        let found = self.rules.found();
-        let new: Vec<_> = found[self.taken.min(found.len())..].to_vec();
-        self.taken = found.len();
+        let found = self.rules.all_findings();
+        let new: Vec<_> = found[self.processed.min(found.len())..].to_vec();
+        self.processed = found.len();
         for finding in new {
             let steps = (finding.places.0.line, finding.places.1.line);
-            let broken = match finding.broken {
-                Broken::CommitFell { .. } | Broken::OldTermCommitted { .. }
+            let anomaly = match finding.anomaly {
+                Anomaly::CommitDecreased { .. } | Anomaly::OldTermCommitted { .. }
                     if !self.has_commit_field =>
                 {
                     continue;
                 }
-                Broken::CommitFell { from, to }
-                    if self.is_snapshot(finding.servers.1, steps, to) =>
+                Anomaly::CommitDecreased { from, to }
+                    if self.is_snapshot_rollback(finding.servers.1, steps, to) =>
                 {
                     let (index, commit) = (to, from);
-                    Broken::OldSnapshot { index, commit }
+                    Anomaly::OldSnapshot { index, commit }
                 }
-                Broken::OldTermCommitted { index, of, .. }
-                    if self.is_on_all(finding.servers.1, index, of) =>
+                Anomaly::OldTermCommitted { index, of, .. }
+                    if self.is_on_all_members(finding.servers.1, index, of) =>
                 {
                     continue;
                 }
-                broken => broken,
+                anomaly => anomaly,
             };
-            self.violation(broken, steps, finding.servers);
+            self.report(anomaly, steps, finding.servers);
         }
     }
 
     /// Whether a server rolled back to a snapshot between two states. If only the commit index
     /// decreased, the snapshot itself was harmless.
-    fn is_snapshot(&self, id: usize, (before, step): (u32, u32), commit: u64) -> bool {
+    fn is_snapshot_rollback(&self, id: usize, (before, step): (u32, u32), commit: u64) -> bool {
         let handled = self.steps.get(step).and_then(|step| step.handled);
         let has_snapshot = match handled {
             Some(handled) => handled.kind == Kind::Snapshot,
-            None => self.servers[id].service.jump == Some(commit),
+            None => self.servers[id].service.delivered_snapshot == Some(commit),
         };
         let state = |number| self.steps.get(number)?.state();
-        let goes_back = |(old, new): (StateLine<'_>, StateLine<'_>)| {
+        let rolls_back = |(old, new): (StateLine<'_>, StateLine<'_>)| {
             new.applied < old.applied || new.last < old.last
         };
-        has_snapshot && state(before).zip(state(step)).is_some_and(goes_back)
+        has_snapshot && state(before).zip(state(step)).is_some_and(rolls_back)
     }
 
     /// Records a violation, keeping at most four of each kind.
-    pub(super) fn violation(&mut self, broken: Broken, steps: (u32, u32), servers: (usize, usize)) {
-        let kind = std::mem::discriminant(&broken);
+    pub(super) fn report(&mut self, anomaly: Anomaly, steps: (u32, u32), servers: (usize, usize)) {
+        let kind = std::mem::discriminant(&anomaly);
         let is_known = |violation: &Violation| {
-            std::mem::discriminant(&violation.broken) == kind
-                && violation.broken.severity_rank() == broken.severity_rank()
+            std::mem::discriminant(&violation.anomaly) == kind
+                && violation.anomaly.severity_rank() == anomaly.severity_rank()
         };
         if self
             .violations
@@ -535,7 +541,7 @@ impl Cluster {
             .filter_map(|server| server.state.as_ref());
         let has_snapshot = logs.into_iter().any(|now| now.log.first() > 0);
         let violation = Violation {
-            broken,
+            anomaly,
             steps,
             servers,
             has_snapshot,
@@ -544,10 +550,10 @@ impl Cluster {
             let disk = self.servers[servers.0].disk;
             disk.is_some_and(|disk| disk.term >= term)
         };
-        match broken {
-            Broken::VoteUnsaved { term, .. }
-            | Broken::VoteNotSaved { term, .. }
-            | Broken::VoteNotRestored { term, .. }
+        match anomaly {
+            Anomaly::VoteUnsaved { term, .. }
+            | Anomaly::VoteNotSaved { term, .. }
+            | Anomaly::VoteNotRestored { term, .. }
                 if is_term_saved(term) =>
             {
                 self.unsaved_vote.get_or_insert(violation);
@@ -559,12 +565,13 @@ impl Cluster {
     /// Returns the earliest of the most severe definite violations.
     pub(super) fn first_violation(&self) -> Option<&Violation> {
         let is_certain = |violation: &&Violation| {
-            let rests = match violation.broken {
+            let uses_indexes = match violation.anomaly {
                 // Indexes are irrelevant if the terms differ.
-                Broken::VotedForOlderLog { own, candidate } => own.0 == candidate.0,
-                broken => broken.depends_on_indexes(),
+                Anomaly::VotedForOlderLog { own, candidate } => own.0 == candidate.0,
+                anomaly => anomaly.depends_on_indexes(),
             };
-            !rests || self.is_proved[0] && (!violation.has_snapshot || self.is_proved[1])
+            !uses_indexes
+                || self.is_confirmed[0] && (!violation.has_snapshot || self.is_confirmed[1])
         };
         let unsaved = self
             .unsaved_vote
@@ -573,82 +580,85 @@ impl Cluster {
         let certain = self.violations.iter().chain(unsaved).filter(is_certain);
         certain.min_by_key(|violation| {
             (
-                violation.broken.severity_rank(),
+                violation.anomaly.severity_rank(),
                 violation.steps.0.max(violation.steps.1),
             )
         })
     }
 
     /// Validates the traced log indexes against the index and term that `Start` returned.
-    fn command(&mut self, id: usize, (index, term): (u64, u64)) {
-        self.names_last(id, Some(index));
-        let Some(now) = self.servers[id].now() else {
+    fn on_command(&mut self, id: usize, (index, term): (u64, u64)) {
+        self.confirm_last_index(id, Some(index));
+        let Some(now) = self.servers[id].current() else {
             return;
         };
         if now.term == term && now.is_leader() {
             let has_snapshot = usize::from(now.log.first() > 0);
             let is_right = now.last >= Some(index) && now.log.term(index) == Some(term);
-            self.is_proved[has_snapshot] = is_right;
-            self.prove_leader(id, term);
+            self.is_confirmed[has_snapshot] = is_right;
+            self.confirm_leader(id, term);
         }
-        self.progress.command(index, self.now);
+        self.progress.on_command(index, self.now);
     }
 
     /// Records the last index that a server itself reported.
-    pub(super) fn names_last(&mut self, id: usize, last: Option<u64>) {
-        let unordered = self.servers[id].now().and_then(|now| now.unordered_last);
+    pub(super) fn confirm_last_index(&mut self, id: usize, last: Option<u64>) {
+        let unordered = self.servers[id]
+            .current()
+            .and_then(|now| now.unordered_last);
         self.has_unordered_logs |= unordered.is_some() && unordered == last;
     }
 
     /// Discards all index-based state after the indexes turned out to be wrong.
-    fn forget_indexes(&mut self) {
-        self.rules.forget_indexes();
-        self.is_proved = [false; 2];
+    fn reset_indexes(&mut self) {
+        self.rules.reset_indexes();
+        self.is_confirmed = [false; 2];
         self.violations
-            .retain(|violation| !violation.broken.depends_on_indexes());
+            .retain(|violation| !violation.anomaly.depends_on_indexes());
         for server in &mut self.servers {
             server.log_end = None;
             server.promises.entry = None;
-            server.owed.entry = None;
+            server.unverified.entry = None;
             if let Some(now) = &mut server.state {
-                now.state.forget_log();
+                now.state.clear_log();
             }
         }
     }
 
-    fn distrust_commits(&mut self) {
+    fn disable_commit_checks(&mut self) {
         if std::mem::replace(&mut self.has_commits, false) {
-            let rests = |broken: Broken| {
-                broken.depends_on_indexes() || matches!(broken, Broken::CommitFell { .. })
+            let uses_indexes = |anomaly: Anomaly| {
+                anomaly.depends_on_indexes() || matches!(anomaly, Anomaly::CommitDecreased { .. })
             };
-            self.violations.retain(|violation| !rests(violation.broken));
+            self.violations
+                .retain(|violation| !uses_indexes(violation.anomaly));
         }
     }
 
     /// Returns the server's current vote, which may be left over from an earlier term.
-    pub(super) fn voted(&self, id: usize) -> Option<usize> {
-        self.ballot(self.servers[id].now()?.vote)
+    pub(super) fn current_vote(&self, id: usize) -> Option<usize> {
+        self.decode_vote(self.servers[id].current()?.vote)
     }
 
     /// Decodes a value of the vote field. Returns `None` for "no vote".
-    pub(super) fn ballot(&self, vote: Option<i64>) -> Option<usize> {
+    pub(super) fn decode_vote(&self, vote: Option<i64>) -> Option<usize> {
         let server = self.vote_encoding.server(vote?)? as usize;
         (server < self.servers.len()).then_some(server)
     }
 
     /// Learns the vote encoding from a candidate's vote for itself. Votes for others are ignored,
     /// because a request can be sent late and some candidates do not record their own vote.
-    pub(super) fn learn_ballot(&mut self, id: usize) {
+    pub(super) fn learn_vote_encoding(&mut self, id: usize) {
         let server = &self.servers[id];
-        let now = server.now().filter(|_| server.chose_vote);
+        let now = server.current().filter(|_| server.chose_vote);
         if let Some(vote) = now.and_then(|now| now.vote) {
             self.vote_encoding.learn(id as u32, vote);
         }
     }
 
     /// R6: a leader only commits entries that are on a majority.
-    fn committed_by_few(&mut self, id: usize, old: Option<&Observation>) {
-        let Some(now) = self.servers[id].now().filter(|now| now.is_leader()) else {
+    fn check_commit_quorum(&mut self, id: usize, old: Option<&Observation>) {
+        let Some(now) = self.servers[id].current().filter(|now| now.is_leader()) else {
             return;
         };
         let Some(index) = now.commit.filter(|_| self.has_commits) else {
@@ -661,36 +671,36 @@ impl Cluster {
         if !is_new {
             return;
         }
-        if let Some(holders) = self.is_on_few(id, index, term) {
-            let size = self.size_now(id) as u64;
-            let (broken, first) = match self.counted_late(id, index, term) {
-                Some(LateAnswer { of, step, .. }) => {
-                    let broken = Broken::CommittedAfterOldAnswer {
+        if let Some(holders) = self.minority_replicas(id, index, term) {
+            let size = self.group_size(id) as u64;
+            let (anomaly, first) = match self.find_stale_response(id, index, term) {
+                Some(StaleResponse { of, step, .. }) => {
+                    let anomaly = Anomaly::CommittedAfterOldAnswer {
                         index,
                         holders,
                         size,
                         of,
                     };
-                    (broken, step)
+                    (anomaly, step)
                 }
                 None => {
-                    let broken = Broken::CommittedByFew {
+                    let anomaly = Anomaly::CommittedByFew {
                         index,
                         holders,
                         size,
                     };
-                    (broken, step)
+                    (anomaly, step)
                 }
             };
-            self.violation(broken, (first, step), (id, id));
+            self.report(anomaly, (first, step), (id, id));
         }
     }
 
     /// Finds a stale response that may have been counted as a replica of an entry its sender lacks.
-    fn counted_late(&self, leader: usize, index: u64, term: u64) -> Option<LateAnswer> {
-        let late = self.servers[leader].late_answers.iter();
+    fn find_stale_response(&self, leader: usize, index: u64, term: u64) -> Option<StaleResponse> {
+        let late = self.servers[leader].stale_responses.iter();
         let mut late = late.filter(|answer| answer.last.is_none_or(|last| last >= index));
-        let lacks = |answer: &&LateAnswer| {
+        let lacks = |answer: &&StaleResponse| {
             let state = self.servers[answer.from].state.as_ref();
             state.is_some_and(|now| !now.has_entry(index, term))
         };
@@ -699,23 +709,23 @@ impl Cluster {
 
     /// Whether every member known to server `id` has the entry. If so, every future leader has it
     /// too, regardless of its term (section 5.4.2 of the paper).
-    fn is_on_all(&self, id: usize, index: u64, term: u64) -> bool {
+    fn is_on_all_members(&self, id: usize, index: u64, term: u64) -> bool {
         let members = self.servers.iter().enumerate();
-        let members = members.filter(|(one, _)| self.is_member(*one, id));
+        let members = members.filter(|(member, _)| self.is_member(*member, id));
         let states = members.filter_map(|(_, server)| server.state.as_ref());
-        states.filter(|now| now.has_entry(index, term)).count() >= self.size_now(id)
+        states.filter(|now| now.has_entry(index, term)).count() >= self.group_size(id)
     }
 
     /// Returns the number of servers that have the entry, if they are definitely not a majority of
     /// the members known to server `id`.
-    pub(super) fn is_on_few(&self, id: usize, index: u64, term: u64) -> Option<u64> {
-        let size = self.size_now(id);
+    pub(super) fn minority_replicas(&self, id: usize, index: u64, term: u64) -> Option<u64> {
+        let size = self.group_size(id);
         let lacks = |server: &&Server| {
             let state = server.state.as_ref();
             state.is_some_and(|now| now.log.is_known() && !now.has_entry(index, term))
         };
         let members = self.servers.iter().enumerate();
-        let members = members.filter(|(one, _)| self.is_member(*one, id));
+        let members = members.filter(|(member, _)| self.is_member(*member, id));
         let lacking = members.map(|(_, server)| server).filter(lacks);
         let (count, is_prompt) = lacking.fold((0, true), |(count, is_prompt), server| {
             (count + 1, is_prompt && server.is_prompt)
@@ -727,7 +737,7 @@ impl Cluster {
 }
 
 /// Converts a step number to the position that `Group` uses to identify a line.
-fn place(step: u32) -> Place {
+fn step_position(step: u32) -> Place {
     Place {
         line: step,
         ..Place::default()

@@ -5,17 +5,17 @@ use trace::Kind;
 
 use crate::describe::message;
 
-use super::outcome::{Cause, Event, Still, name};
+use super::outcome::{Cause, Event, StallKind, server_name};
 
 impl Event {
     /// Describes the action of server or client `id`.
     pub(super) fn title(&self, id: u32) -> Message {
-        let subject = |by: Option<Cause>| by.map_or_else(|| name(id).into(), Cause::title);
+        let subject = |by: Option<Cause>| by.map_or_else(|| server_name(id).into(), Cause::title);
         let message = match *self {
-            Self::Votes { to } => message!("event-votes", to = name(to)),
+            Self::Votes { to } => message!("event-votes", to = server_name(to)),
             Self::ClearsVote { by } => message!("event-clears-vote", subject = subject(by)),
-            Self::ForgotVote { term } => message!("event-lost-vote", term),
-            Self::SaysYes { to } => message!("event-responds-unsaved", to = name(to)),
+            Self::LostVote { term } => message!("event-lost-vote", term),
+            Self::Acknowledges { to } => message!("event-responds-unsaved", to = server_name(to)),
             Self::Leads { term } => message!("event-leads", term),
             Self::StaysLeader { term, by: None } => message!("event-still-leads", term),
             Self::StaysLeader { term, by } => {
@@ -25,18 +25,18 @@ impl Event {
             Self::StepsDown { by } => message!("event-deposes", subject = subject(by)),
             Self::Sends { term } => message!("event-sends", term),
             Self::HasAnswer { from, term } => match term {
-                Some(term) => message!("event-has-response-of", from = name(from), term),
-                None => message!("event-has-response", from = name(from)),
+                Some(term) => message!("event-has-response-of", from = server_name(from), term),
+                None => message!("event-has-response", from = server_name(from)),
             },
-            Self::Believes { of, index } => {
-                message!("event-sets-match-index", of = name(of), index)
+            Self::SetsMatchIndex { of, index } => {
+                message!("event-sets-match-index", of = server_name(of), index)
             }
-            Self::RefusesVote { to } => message!("event-rejects-vote", to = name(to)),
+            Self::RefusesVote { to } => message!("event-rejects-vote", to = server_name(to)),
             Self::EntersTerm { term, by } => {
                 message!("event-enters-term", subject = subject(by), term)
             }
             Self::HasOwnTerm { term } => message!("event-has-own-term", term),
-            Self::ComesBack { term } => message!("event-rejoins", term),
+            Self::Rejoins { term } => message!("event-rejoins", term),
             Self::RestartsTimer => message!("event-restarts-timer"),
             Self::Restarts => message!("event-restarts"),
             Self::Loses { index, by: None } => message!("event-loses", index),
@@ -46,24 +46,26 @@ impl Event {
             Self::LogEndsAt { last } => message!("event-log-ends-at", index = last),
             Self::HasTerm { term } => message!("event-has-term", term),
             Self::HasEntry { index, term } => message!("event-has-entry", index, term),
-            Self::CommitFalls { to: 0 } => message!("event-commit-decreases-to-none"),
-            Self::CommitFalls { to } => message!("event-commit-decreases", to),
-            Self::AppliedFalls { to } => message!("event-applied-decreases", to),
+            Self::LowersCommit { to: 0 } => message!("event-commit-decreases-to-none"),
+            Self::LowersCommit { to } => message!("event-commit-decreases", to),
+            Self::LowersApplied { to } => message!("event-applied-decreases", to),
             Self::TakesSnapshot { index } => message!("event-takes-snapshot", index),
             Self::Commits { index } => message!("event-commits", index),
             Self::Applies { index } => message!("event-applies", index),
             Self::AppliesSnapshot { index } => message!("event-applies-snapshot", index),
             Self::Refuses { from, previous } => match previous.map(|index| index.to_string()) {
-                Some(previous) => message!("event-rejects-after", from = name(from), previous),
-                None => message!("event-rejects", from = name(from)),
+                Some(previous) => {
+                    message!("event-rejects-after", from = server_name(from), previous)
+                }
+                None => message!("event-rejects", from = server_name(from)),
             },
             Self::Saves {
                 violation,
                 is_first,
-            } => violation.event(is_first),
+            } => violation.event_title(is_first),
             Self::Client(ref exchange) => return exchange.title(id),
         };
-        message.with("server", name(id))
+        message.with("server", server_name(id))
     }
 }
 
@@ -77,25 +79,25 @@ impl Cause {
             Kind::Snapshot => "trigger-snapshot",
             Kind::Other => "trigger-message",
         };
-        message!(key, from = name(self.from)).into()
+        message!(key, from = server_name(self.from)).into()
     }
 }
 
-impl Still {
+impl StallKind {
     /// Returns the message key of the run-independent summary.
-    pub(super) const fn kind(&self) -> &'static str {
+    pub(super) const fn summary_key(&self) -> &'static str {
         match self {
-            Self::NobodyAsks => "summary-stall-no-candidate",
-            Self::VotersNeverAsk { .. } => "summary-stall-voters-never-campaign",
-            Self::NobodyWins { .. } => "summary-stall-no-winner",
-            Self::WinsInVain { .. } => "summary-stall-winner-inactive",
+            Self::NoCandidate => "summary-stall-no-candidate",
+            Self::VotersNeverCampaign { .. } => "summary-stall-voters-never-campaign",
+            Self::NoWinner { .. } => "summary-stall-no-winner",
+            Self::WinnerInactive { .. } => "summary-stall-winner-inactive",
             Self::LeadersChange { .. } => "summary-stall-leaders-change",
             Self::LeaderRefused { .. } => "summary-stall-leader-rejected",
-            Self::LeaderUnheard { .. } => "summary-stall-no-responses",
+            Self::NoResponses { .. } => "summary-stall-no-responses",
             Self::NothingCommitted { .. } => "summary-stall-nothing-committed",
             Self::NotApplied { .. } => "summary-stall-not-applied",
             Self::WorkerWaits { .. } => "summary-stall-worker-blocked",
-            Self::Unserved(outage) => outage.kind(),
+            Self::Unserved(outage) => outage.summary_key(),
             Self::Lagging(_) => "summary-stall-lagging",
             Self::NeedsRemoved { .. } => "summary-stall-needs-removed",
         }
@@ -104,22 +106,28 @@ impl Still {
     /// Describes the stall.
     pub(super) fn title(&self) -> Message {
         match *self {
-            Self::NobodyAsks
-            | Self::VotersNeverAsk { .. }
-            | Self::NobodyWins { .. }
+            Self::NoCandidate
+            | Self::VotersNeverCampaign { .. }
+            | Self::NoWinner { .. }
             | Self::NeedsRemoved { .. } => message!("stall-no-leader"),
             Self::LeadersChange { count } => message!("stall-leaders-change", count),
             Self::LeaderRefused { leader, .. }
-            | Self::LeaderUnheard { leader }
+            | Self::NoResponses { leader }
             | Self::NothingCommitted { leader, .. } => {
-                message!("stall-commits-nothing", leader = name(leader))
+                message!("stall-commits-nothing", leader = server_name(leader))
             }
-            Self::NotApplied { server, .. } => message!("stall-not-applied", server = name(server)),
+            Self::NotApplied { server, .. } => {
+                message!("stall-not-applied", server = server_name(server))
+            }
             Self::WorkerWaits { store, .. } => {
-                message!("stall-worker-blocked", store = name(store))
+                message!("stall-worker-blocked", store = server_name(store))
             }
-            Self::WinsInVain { candidate, term } => {
-                message!("stall-winner-inactive", candidate = name(candidate), term)
+            Self::WinnerInactive { candidate, term } => {
+                message!(
+                    "stall-winner-inactive",
+                    candidate = server_name(candidate),
+                    term
+                )
             }
             Self::Unserved(ref outage) => outage.title(),
             Self::Lagging(ref lagging) => lagging.title(),
@@ -128,20 +136,22 @@ impl Still {
 
     /// Describes the servers involved and the values that repeat.
     pub(super) fn detail(&self) -> Message {
-        let about = |key: &'static str, ids: &[u32]| {
-            let servers = Arg::join("text-list", ids.iter().copied().map(name));
+        let with_servers = |key: &'static str, ids: &[u32]| {
+            let servers = Arg::join("text-list", ids.iter().copied().map(server_name));
             message!(key, servers, count = ids.len())
         };
         match *self {
-            Self::NobodyAsks => message!("stall-no-candidate"),
-            Self::VotersNeverAsk {
+            Self::NoCandidate => message!("stall-no-candidate"),
+            Self::VotersNeverCampaign {
                 candidate,
                 times,
                 ref voters,
-            } => about("stall-voters-never-campaign", voters)
-                .with("candidate", name(candidate))
+            } => with_servers("stall-voters-never-campaign", voters)
+                .with("candidate", server_name(candidate))
                 .with("times", times),
-            Self::NobodyWins { ref by, terms } => about("stall-no-winner", by).with("terms", terms),
+            Self::NoWinner { ref by, terms } => {
+                with_servers("stall-no-winner", by).with("terms", terms)
+            }
             Self::LeadersChange { .. } => message!("stall-leaders-detail"),
             Self::LeaderRefused {
                 ref by,
@@ -149,14 +159,18 @@ impl Still {
                 times,
                 ..
             } => match previous {
-                Some(index) => about("stall-same-previous", by).with("previous", index.to_string()),
-                None => about("stall-same-entries", by),
+                Some(index) => {
+                    with_servers("stall-same-previous", by).with("previous", index.to_string())
+                }
+                None => with_servers("stall-same-entries", by),
             }
             .with("times", times),
-            Self::LeaderUnheard { leader } => message!("stall-no-responses", leader = name(leader)),
+            Self::NoResponses { leader } => {
+                message!("stall-no-responses", leader = server_name(leader))
+            }
             Self::NothingCommitted { ref by, commit, .. } => match by.is_empty() {
                 true => message!("stall-commit-stays", commit),
-                false => about("stall-accepted-only", by).with("commit", commit),
+                false => with_servers("stall-accepted-only", by).with("commit", commit),
             },
             Self::NotApplied {
                 applied, commit, ..
@@ -165,12 +179,16 @@ impl Still {
                 ref state,
                 ref calls,
                 ..
-            } => message!(blocked_on(state, calls), state = state.as_str()),
-            Self::WinsInVain { candidate, term } => {
-                message!("stall-sends-nothing", candidate = name(candidate), term)
+            } => message!(blocked_worker_key(state, calls), state = state.as_str()),
+            Self::WinnerInactive { candidate, term } => {
+                message!(
+                    "stall-sends-nothing",
+                    candidate = server_name(candidate),
+                    term
+                )
             }
             Self::NeedsRemoved { candidate, removed } => {
-                let (candidate, removed) = (name(candidate), name(removed));
+                let (candidate, removed) = (server_name(candidate), server_name(removed));
                 message!("stall-needs-removed", candidate, removed)
             }
             Self::Unserved(ref outage) => outage.detail(),
@@ -180,7 +198,7 @@ impl Still {
 }
 
 /// Classifies a blocked worker by its goroutine state and the course function that it called.
-fn blocked_on(state: &str, calls: &str) -> &'static str {
+fn blocked_worker_key(state: &str, calls: &str) -> &'static str {
     match (calls, state) {
         ("Done", "chan send") => "stall-done-twice",
         (_, "chan send") => "stall-channel-send",

@@ -7,8 +7,8 @@ use trace::{
     Applied, Field, FieldNames, Fields, Line, Request, Saved, StateLine, Step, Value, store_of,
 };
 
-use self::lines::{Lines, Place};
-use super::history::{SavedDifference, differences};
+use self::lines::{LineIndex, Lines};
+use super::history::{SavedDifference, diff_saved_state};
 use super::outcome::{Event, Moment};
 
 /// Number of apply messages shown before and after the relevant one.
@@ -68,13 +68,13 @@ pub struct TracedMessage {
     /// The RPC method name.
     pub call: String,
     /// Whether this is a response.
-    pub is_answer: bool,
+    pub is_response: bool,
     /// The remote server, or the remote peer's store.
     pub other: u32,
     /// When the request was sent, in virtual microseconds since the start of the run.
-    pub asked_us: u64,
+    pub requested_us: u64,
     /// When the server sent this response, if the moment is its arrival.
-    pub answered_us: Option<u64>,
+    pub responded_us: Option<u64>,
     /// The numeric and Boolean fields, named as in the student's code.
     pub fields: Vec<(String, String)>,
     /// The entries, or `None` if the message has no entries field or their indexes are unknown.
@@ -137,20 +137,20 @@ pub fn evidence(trace: &[u8], moments: &[Moment]) -> Vec<Option<Evidence>> {
     if moments.is_empty() {
         return Vec::new();
     }
-    let lines = Lines::of(trace);
+    let lines = Lines::new(trace);
     let names = lines.field_names();
     let compares_logs = moments
         .iter()
         .any(|it| matches!(it.event, Event::LogEnds { .. }));
-    let mut told: Vec<Place> = Vec::new();
-    let of_moment = |moment: &Moment| {
+    let mut shown_arrivals: Vec<LineIndex> = Vec::new();
+    let for_moment = |moment: &Moment| {
         let mut reader = Reader::find(&lines, &names, moment)?;
         let mut evidence = reader.read(&moment.event);
         // Show a received message only once if two moments share a step.
         evidence
             .received
-            .take_if(|_| told.iter().any(|it| Some(*it) == reader.arrival));
-        told.extend(reader.arrival);
+            .take_if(|_| shown_arrivals.iter().any(|it| Some(*it) == reader.arrival));
+        shown_arrivals.extend(reader.arrival);
         match moment.event {
             Event::LogEnds { .. } => evidence.subject = Subject::Log,
             Event::Votes { .. } if compares_logs => {
@@ -161,13 +161,13 @@ pub fn evidence(trace: &[u8], moments: &[Moment]) -> Vec<Option<Evidence>> {
         }
         Some(evidence)
     };
-    let mut all: Vec<Option<Evidence>> = moments.iter().map(of_moment).collect();
+    let mut all: Vec<Option<Evidence>> = moments.iter().map(for_moment).collect();
     for nth in 1..all.len() {
         if let [.., Some(one), Some(next)] = &mut all[..=nth]
             && next.subject == Subject::Sent
             && moments[nth - 1].server == moments[nth].server
         {
-            let request = |it: &TracedMessage| (it.is_answer, it.other, it.asked_us);
+            let request = |it: &TracedMessage| (it.is_response, it.other, it.requested_us);
             one.sent
                 .take_if(|sent| Some(request(sent)) == next.sent.as_ref().map(request));
         }
@@ -180,18 +180,18 @@ pub fn evidence(trace: &[u8], moments: &[Moment]) -> Vec<Option<Evidence>> {
 enum Source {
     State(Field),
     Request,
-    OwnAnswer,
-    OthersAnswer,
-    Counted,
+    SentResponse,
+    ReceivedResponse,
+    StaleMatch,
     Timer,
     Start,
     Applied,
     Store,
 }
 
-const fn source(event: &Event) -> Source {
+const fn event_source(event: &Event) -> Source {
     match event {
-        Event::Votes { .. } | Event::ClearsVote { .. } | Event::ForgotVote { .. } => {
+        Event::Votes { .. } | Event::ClearsVote { .. } | Event::LostVote { .. } => {
             Source::State(Field::Vote)
         }
         Event::Leads { .. } | Event::StepsDown { .. } => Source::State(Field::Leads),
@@ -200,14 +200,14 @@ const fn source(event: &Event) -> Source {
         | Event::HasEntry { .. }
         | Event::Loses { .. }
         | Event::TakesSnapshot { .. } => Source::State(Field::Log),
-        Event::Commits { .. } | Event::CommitFalls { .. } => Source::State(Field::Commit),
-        Event::AppliedFalls { .. } => Source::State(Field::Applied),
+        Event::Commits { .. } | Event::LowersCommit { .. } => Source::State(Field::Commit),
+        Event::LowersApplied { .. } => Source::State(Field::Applied),
         Event::Sends { .. } => Source::Request,
-        Event::SaysYes { .. } | Event::RefusesVote { .. } | Event::Refuses { .. } => {
-            Source::OwnAnswer
+        Event::Acknowledges { .. } | Event::RefusesVote { .. } | Event::Refuses { .. } => {
+            Source::SentResponse
         }
-        Event::HasAnswer { .. } => Source::OthersAnswer,
-        Event::Believes { .. } => Source::Counted,
+        Event::HasAnswer { .. } => Source::ReceivedResponse,
+        Event::SetsMatchIndex { .. } => Source::StaleMatch,
         Event::RestartsTimer => Source::Timer,
         Event::Restarts => Source::Start,
         Event::Applies { .. } | Event::AppliesSnapshot { .. } => Source::Applied,
@@ -216,7 +216,7 @@ const fn source(event: &Event) -> Source {
     }
 }
 
-const fn entry(event: &Event) -> Option<u64> {
+const fn event_entry_index(event: &Event) -> Option<u64> {
     match *event {
         Event::HasEntry { index, .. }
         | Event::Loses { index, .. }
@@ -225,7 +225,7 @@ const fn entry(event: &Event) -> Option<u64> {
         | Event::Commits { index }
         | Event::Applies { index }
         | Event::AppliesSnapshot { index }
-        | Event::Believes { index, .. } => Some(index),
+        | Event::SetsMatchIndex { index, .. } => Some(index),
         _ => None,
     }
 }
@@ -236,10 +236,10 @@ struct Reader<'a> {
     names: &'a FieldNames,
     server: u32,
     /// The position of the moment's line.
-    place: Place,
+    place: LineIndex,
     source: Source,
     /// The line at which the received message arrived.
-    arrival: Option<Place>,
+    arrival: Option<LineIndex>,
 }
 
 impl<'a> Reader<'a> {
@@ -259,13 +259,13 @@ impl<'a> Reader<'a> {
                 .at(moment.us)
                 .map(move |place| reader((place, source)))
         };
-        let wanted = source(&moment.event);
-        let mut fitting = all(wanted).filter(Reader::fits);
+        let wanted = event_source(&moment.event);
+        let mut matching = all(wanted).filter(Reader::matches_source);
         // Some events only appear in a response, or in a state in which they already hold.
         let any_state = || all(wanted).rfind(|it| it.own_state().is_some());
-        let found = fitting.clone().find(|it| it.matches_event(&moment.event));
-        let found = found.or_else(|| fitting.next()).or_else(any_state);
-        found.or_else(|| all(Source::OwnAnswer).find(Reader::fits))
+        let found = matching.clone().find(|it| it.matches_event(&moment.event));
+        let found = found.or_else(|| matching.next()).or_else(any_state);
+        found.or_else(|| all(Source::SentResponse).find(Reader::matches_source))
     }
 
     fn own_state(&self) -> Option<StateLine<'a>> {
@@ -276,27 +276,27 @@ impl<'a> Reader<'a> {
     }
 
     /// Whether the line belongs to this server and has the expected kind.
-    fn fits(&self) -> bool {
+    fn matches_source(&self) -> bool {
         let (lines, place) = (self.lines, self.place);
         match (self.source, lines.line(place)) {
             (Source::State(field), _) => self.own_state().is_some_and(|state| {
                 let before = lines.state_before(place, self.server);
-                before.is_none_or(|before| differs(field, &before, &state))
+                before.is_none_or(|before| field_differs(field, &before, &state))
             }),
-            (Source::OwnAnswer, Some(Line::Progress { rpc, step })) => {
-                let request = lines.request(place, rpc);
-                matches!(step, Step::Back(_) | Step::Answered | Step::Unsaved)
+            (Source::SentResponse, Some(Line::Progress { rpc, step })) => {
+                let request = lines.find_request(place, rpc);
+                matches!(step, Step::Returned(_) | Step::Responded | Step::Unsaved)
                     && request.is_some_and(|(_, request)| request.to == self.server)
             }
             (
-                Source::OthersAnswer,
+                Source::ReceivedResponse,
                 Some(Line::Progress {
-                    step: Step::Back(_),
+                    step: Step::Returned(_),
                     ..
                 }),
             )
             | (Source::Request, Some(Line::Request(_)))
-            | (Source::Counted, Some(Line::Counted { .. }))
+            | (Source::StaleMatch, Some(Line::StaleMatch { .. }))
             | (Source::Timer, Some(Line::Timer { .. }))
             | (Source::Start, Some(Line::Start { .. }))
             | (Source::Applied, Some(Line::Applied { .. }))
@@ -319,10 +319,12 @@ impl<'a> Reader<'a> {
                 matches!(message, Applied::Snapshot { .. })
             }
             (
-                Event::SaysYes { to } | Event::RefusesVote { to } | Event::Refuses { from: to, .. },
+                Event::Acknowledges { to }
+                | Event::RefusesVote { to }
+                | Event::Refuses { from: to, .. },
                 Some(Line::Progress { rpc, .. }),
             ) => {
-                let request = self.lines.request(self.place, rpc);
+                let request = self.lines.find_request(self.place, rpc);
                 request.is_some_and(|(_, request)| request.from == *to)
             }
             _ => true,
@@ -333,7 +335,7 @@ impl<'a> Reader<'a> {
         let lines = self.lines;
         let mut evidence = Evidence {
             effect: self.effect(),
-            entry: entry(event),
+            entry: event_entry_index(event),
             ..Evidence::default()
         };
         match lines.line(self.place) {
@@ -344,31 +346,33 @@ impl<'a> Reader<'a> {
                 evidence.entry = newest.map(|(first, ..)| *first);
                 (evidence.sent, evidence.subject) = (Some(sent), Subject::Sent);
             }
-            Some(Line::Progress { rpc, .. }) if self.source == Source::OwnAnswer => {
+            Some(Line::Progress { rpc, .. }) if self.source == Source::SentResponse => {
                 // Use the server's state at the time the response was sent.
-                self.place = lines.answered(self.place, rpc).unwrap_or(self.place);
-                let answered_us = Some(lines.us(self.place));
+                self.place = lines
+                    .find_response_sent(self.place, rpc)
+                    .unwrap_or(self.place);
+                let responded_us = Some(lines.us(self.place));
                 evidence.sent = self
-                    .answer(rpc)
-                    .map(|it| TracedMessage { answered_us, ..it });
+                    .response_to(rpc)
+                    .map(|it| TracedMessage { responded_us, ..it });
                 evidence.subject = Subject::Sent;
                 evidence.effect = lines
                     .is_unsaved(self.place, rpc)
                     .then_some(Effect::HasNotSaved);
-                self.arrival = lines.arrival(self.place, rpc);
+                self.arrival = lines.find_arrival(self.place, rpc);
             }
             Some(Line::Progress { .. }) => {
                 (self.arrival, evidence.subject) = (Some(self.place), Subject::Received);
             }
             Some(Line::Applied { .. } | Line::Start { .. } | Line::Store(_)) => {}
             _ => {
-                let answered = lines.answer_after(self.place, self.server);
-                evidence.sent = answered.and_then(|rpc| self.answer(rpc));
-                let arrival = answered.and_then(|rpc| lines.arrival(self.place, rpc));
+                let responded = lines.response_after(self.place, self.server);
+                evidence.sent = responded.and_then(|rpc| self.response_to(rpc));
+                let arrival = responded.and_then(|rpc| lines.find_arrival(self.place, rpc));
                 self.arrival = arrival.or_else(|| lines.arrival_before(self.place, self.server));
             }
         }
-        evidence.received = self.arrival.and_then(|place| self.received(place));
+        evidence.received = self.arrival.and_then(|place| self.received_message(place));
         if evidence.effect.is_some() && evidence.subject == Subject::Change {
             evidence.subject = Subject::Effect;
         }
@@ -387,9 +391,9 @@ impl<'a> Reader<'a> {
             return;
         }
         evidence.role = Some((now.term, now.leads));
-        evidence.log = log(now);
+        evidence.log = term_runs(now);
         let disk = self.lines.disk_before(self.place, self.server);
-        evidence.saved = disk.map_or_else(Vec::new, |disk| differences(disk, now, self.names));
+        evidence.saved = disk.map_or_else(Vec::new, |disk| diff_saved_state(disk, now, self.names));
         let (Some(before), Some(now), Source::State(subject)) = (&before, &own, self.source) else {
             return;
         };
@@ -397,10 +401,10 @@ impl<'a> Reader<'a> {
         evidence.leads =
             leads.filter(|(led, leads)| led != leads || *leads && before.term != now.term);
         evidence.old_log =
-            log(before).filter(|old| evidence.log.as_ref().is_some_and(|it| it != old));
+            term_runs(before).filter(|old| evidence.log.as_ref().is_some_and(|it| it != old));
         let fields = [Field::Term, Field::Vote, Field::Commit, Field::Applied];
         let change = |field: Field| {
-            let (from, to) = (before.number(field)?, value_after(field, now)?);
+            let (from, to) = (before.number(field)?, format_new_value(field, now)?);
             let name = self.names.label(field).to_owned();
             (from != to).then_some(Change {
                 name,
@@ -421,7 +425,7 @@ impl<'a> Reader<'a> {
         Some(match self.lines.line(self.place)? {
             Line::Start { .. } => Effect::Starts,
             Line::Timer { .. } => Effect::RestartsTimer,
-            Line::Counted {
+            Line::StaleMatch {
                 follower, index, ..
             } => Effect::Counts(store_of(follower), index),
             Line::Applied { incarnation, .. } => {
@@ -443,26 +447,26 @@ impl<'a> Reader<'a> {
     }
 
     /// Returns the message that arrives at `place`.
-    fn received(&self, place: Place) -> Option<TracedMessage> {
+    fn received_message(&self, place: LineIndex) -> Option<TracedMessage> {
         let Line::Progress { rpc, step } = self.lines.line(place)? else {
             return None;
         };
-        let (us, request) = self.lines.request(place, rpc)?;
+        let (us, request) = self.lines.find_request(place, rpc)?;
         Some(match step {
-            Step::Back(reply) => answer_message(us, &request, request.to, Some(&reply)),
+            Step::Returned(reply) => response_message(us, &request, request.to, Some(&reply)),
             _ => request_message(us, &request, request.from),
         })
     }
 
     /// Returns the server's response to a request. Its fields are only traced if it is delivered.
-    fn answer(&self, rpc: u64) -> Option<TracedMessage> {
-        let (us, request) = self.lines.request(self.place, rpc)?;
-        let reply = self.lines.reply(self.place, rpc);
-        Some(answer_message(us, &request, request.from, reply.as_ref()))
+    fn response_to(&self, rpc: u64) -> Option<TracedMessage> {
+        let (us, request) = self.lines.find_request(self.place, rpc)?;
+        let reply = self.lines.find_reply(self.place, rpc);
+        Some(response_message(us, &request, request.from, reply.as_ref()))
     }
 }
 
-fn differs(field: Field, one: &StateLine<'_>, other: &StateLine<'_>) -> bool {
+fn field_differs(field: Field, one: &StateLine<'_>, other: &StateLine<'_>) -> bool {
     match field {
         Field::Leads => one.leads != other.leads,
         Field::Log => one.known_log() != other.known_log(),
@@ -471,17 +475,17 @@ fn differs(field: Field, one: &StateLine<'_>, other: &StateLine<'_>) -> bool {
 }
 
 /// Formats a field's new value. An ellipsis marks an intermediate value set under the same lock.
-fn value_after(field: Field, state: &StateLine<'_>) -> Option<String> {
+fn format_new_value(field: Field, state: &StateLine<'_>) -> Option<String> {
     let between = match field {
         Field::Vote => state.causes.assignment(Field::Clear),
-        Field::Applied => state.causes.assignment(Field::Back),
+        Field::Applied => state.causes.assignment(Field::Rewind),
         _ => None,
     };
     let dots = if between.is_some() { "… → " } else { "" };
     Some(format!("{dots}{}", state.number(field)?))
 }
 
-fn log(state: &StateLine<'_>) -> Option<TermRuns> {
+fn term_runs(state: &StateLine<'_>) -> Option<TermRuns> {
     let log = state.known_log()?;
     // A peer's log starts with a term 0 placeholder for its snapshot.
     let runs: Vec<_> = log
@@ -499,7 +503,9 @@ fn request_message(us: u64, request: &Request<'_>, other: u32) -> TracedMessage 
     let has_entries = fields
         .iter()
         .any(|(_, value)| matches!(value, Value::Entries(_)));
-    let previous = fields.previous().and_then(|it| u64::try_from(it).ok());
+    let previous = fields
+        .prev_log_index()
+        .and_then(|it| u64::try_from(it).ok());
     let entries = previous.filter(|_| has_entries).map(|mut last| {
         let run = |(count, term): (u64, u64)| {
             let first = last.saturating_add(1);
@@ -510,13 +516,13 @@ fn request_message(us: u64, request: &Request<'_>, other: u32) -> TracedMessage 
         TermRuns { snapshot: 0, runs }
     });
     TracedMessage {
-        is_answer: false,
+        is_response: false,
         entries,
-        ..answer_message(us, request, other, Some(fields))
+        ..response_message(us, request, other, Some(fields))
     }
 }
 
-fn answer_message(
+fn response_message(
     us: u64,
     request: &Request<'_>,
     other: u32,
@@ -537,10 +543,10 @@ fn answer_message(
     }
     TracedMessage {
         call: request.call.to_owned(),
-        is_answer: true,
+        is_response: true,
         other: store_of(other),
-        asked_us: us,
-        answered_us: None,
+        requested_us: us,
+        responded_us: None,
         fields: all,
         entries: None,
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use trace::{Code, Disk, Field, FieldNames, Line, Log, ServerState, StateLine, Timed};
 
 /// Minimum number of recent entries retained per log, even if each has a different term.
-const ENTRIES_MAX: usize = 8;
+const MAX_ENTRIES: usize = 8;
 /// The fields whose changes are recorded.
 const FIELDS: [Field; 6] = [
     Field::Term,
@@ -77,12 +77,12 @@ impl FieldHistory {
     #[must_use]
     pub fn read(lines: &[u8]) -> Self {
         let mut history = Self::default();
-        trace::events(lines).for_each(|timed| history.take(&timed));
+        trace::events(lines).for_each(|timed| history.record(&timed));
         history
     }
 
     /// Applies the next event of the same run.
-    pub fn take(&mut self, timed: &Timed<'_>) {
+    pub fn record(&mut self, timed: &Timed<'_>) {
         match timed.line {
             Line::Command {
                 index,
@@ -95,7 +95,7 @@ impl FieldHistory {
                 known.take_if(|known| Some(known.as_str()) != command);
             }
             Line::Kit(ref names) if self.names.0.is_empty() => self.names = names.clone(),
-            Line::State(ref state) => self.state(timed.us, state),
+            Line::State(ref state) => self.on_state(timed.us, state),
             // TinyKV only reports its persisted state when a store stops.
             Line::Saved { server, disk, .. } if timed.group == 0 => {
                 self.disks.insert(server, disk);
@@ -160,20 +160,24 @@ impl FieldHistory {
         }
     }
 
-    fn state(&mut self, us: u64, state: &StateLine<'_>) {
+    fn on_state(&mut self, us: u64, state: &StateLine<'_>) {
         if let Some(disk) = self.disks.get(&state.server) {
-            self.set_differences(state.server, us, differences(*disk, state, &self.names));
+            self.set_differences(
+                state.server,
+                us,
+                diff_saved_state(*disk, state, &self.names),
+            );
         }
         let logs = self.logs.entry(state.server).or_default();
         if let Some(Log { terms, last }) = state.known_log() {
-            let terms = terms[terms.len().saturating_sub(ENTRIES_MAX)..].to_vec();
+            let terms = terms[terms.len().saturating_sub(MAX_ENTRIES)..].to_vec();
             let log = Log { terms, last: *last };
             if logs.last().is_none_or(|(_, newest)| *newest != log) {
                 logs.push((us, log));
             }
         }
         for field in FIELDS {
-            let Some(value) = value(state, field) else {
+            let Some(value) = format_field(state, field) else {
                 continue;
             };
             let changes = self.changes.entry((state.server, field)).or_default();
@@ -181,7 +185,7 @@ impl FieldHistory {
                 continue;
             }
             let code = state.causes.assignment(field);
-            let cut = || state.causes.assignment(Field::Cut);
+            let cut = || state.causes.assignment(Field::Truncate);
             let code = code.or_else(|| cut().filter(|_| field == Field::Log));
             changes.push(FieldChange { us, value, code });
         }
@@ -189,16 +193,16 @@ impl FieldHistory {
 }
 
 /// Formats a field for display, or returns `None` if it is unknown.
-fn value(state: &ServerState, field: Field) -> Option<String> {
+fn format_field(state: &ServerState, field: Field) -> Option<String> {
     match field {
         Field::Leads => Some(if state.leads? { "leader" } else { "not leader" }.to_owned()),
-        Field::Log => state.known_log().map(log),
+        Field::Log => state.known_log().map(format_log),
         _ => state.number(field),
     }
 }
 
 /// Returns the persisted values that differ from `state`.
-pub(super) fn differences(
+pub(super) fn diff_saved_state(
     disk: Disk,
     state: &ServerState,
     names: &FieldNames,
@@ -229,19 +233,19 @@ pub(super) fn differences(
 }
 
 /// Formats a log by term, such as `1–4: T1, 5: T3`.
-fn log(log: &Log) -> String {
+fn format_log(log: &Log) -> String {
     /// Number of recent terms shown.
-    const TERMS: usize = 3;
+    const MAX_TERMS: usize = 3;
     let run = |(first, end, term)| match first == end {
         true => format!("{end}: T{term}"),
         false => format!("{first}–{end}: T{term}"),
     };
-    let older = log.terms.len().saturating_sub(TERMS);
+    let older = log.terms.len().saturating_sub(MAX_TERMS);
     let runs: Vec<String> = log.reported_spans().skip(older).map(run).collect();
-    let begin = if older > 0 { "… " } else { "" };
+    let prefix = if older > 0 { "… " } else { "" };
     match runs.is_empty() {
         true => "[]".to_owned(),
-        false => format!("{begin}{}", runs.join(", ")),
+        false => format!("{prefix}{}", runs.join(", ")),
     }
 }
 
@@ -261,11 +265,11 @@ mod tests {
         let history = FieldHistory::read(RUN.replace(",\n", ",").as_bytes());
         let at = |us| -> Vec<String> {
             let fields = history.at(3, us).into_iter();
-            let tell = |field: ServerField| {
+            let describe = |field: ServerField| {
                 let line = field.code.map_or(0, |code| code.line);
                 format!("{}={}@{}:{line}", field.name, field.value, field.since_us)
             };
-            fields.map(tell).collect()
+            fields.map(describe).collect()
         };
         assert_eq!(
             at(60),

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use crate::describe::message;
 
 use super::cluster::Cluster;
-use super::outcome::name;
+use super::outcome::server_name;
 
 /// A leader, and the followers that lack the entry after its commit index.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -28,7 +28,7 @@ enum Lag {
 
 impl Cluster {
     /// Returns the lagging followers, or `None` if a majority may have the entry.
-    pub(super) fn lagging(&self, leader: usize) -> Option<Lagging> {
+    pub(super) fn lagging_followers(&self, leader: usize) -> Option<Lagging> {
         let state = self.servers[leader].state.as_ref()?;
         let (members, index) = (state.members?, state.commit?.checked_add(1)?);
         let lag = |id: u32| match self
@@ -43,9 +43,9 @@ impl Cluster {
                 last.filter(|last| *last < index).map(Lag::LogEnds)
             }
         };
-        let ids = (0..u64::BITS).filter(|id| members.has(*id as usize));
+        let ids = (0..u64::BITS).filter(|id| members.contains(*id as usize));
         let followers: Vec<_> = ids.filter_map(|id| Some((id, lag(id)?))).collect();
-        let is_needed = followers.len() * 2 >= members.count.max(1) && !self.has_unjudged;
+        let is_needed = followers.len() * 2 >= members.count.max(1) && !self.has_unchecked;
         is_needed.then_some(Lagging {
             leader: u32::try_from(leader).ok()?,
             index,
@@ -59,7 +59,7 @@ impl Lagging {
     pub(super) fn title(&self) -> Message {
         message!(
             "stall-lagging",
-            leader = name(self.leader),
+            leader = server_name(self.leader),
             index = self.index
         )
     }
@@ -73,7 +73,7 @@ impl Lagging {
                 Lag::LogEnds(0) => message!("stall-lagging-no-snapshot"),
                 Lag::LogEnds(last) => message!("stall-lagging-log-ends", last),
             };
-            message.with("store", name(id))
+            message.with("store", server_name(id))
         };
         let advice = match self.followers.iter().any(|(_, lag)| *lag == Lag::NoPeer) {
             true => message!("advice-create-peer"),

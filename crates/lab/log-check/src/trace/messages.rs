@@ -2,14 +2,14 @@
 
 use trace::{Code, Fields, Kind, Request, Step};
 
-use crate::finding::Broken;
+use crate::finding::Anomaly;
 
 use super::cluster::Cluster;
-use super::server::{LateAnswer, Observation};
-use super::steps::Handled;
+use super::server::{Observation, StaleResponse};
+use super::steps::HandledRpc;
 
 /// Maximum number of in-flight requests tracked. Most complete within milliseconds.
-const MESSAGES_MAX: usize = 50_000;
+const MAX_MESSAGES: usize = 50_000;
 
 /// The function that handles all messages in TinyKV.
 const TINYKV_HANDLER: &str = "Step";
@@ -43,18 +43,18 @@ pub(super) struct Message {
     /// Whether the receiver was in an earlier term when the request arrived.
     is_newer: bool,
     /// Set if the vote went to a candidate whose log is less up-to-date than the voter's.
-    older: Option<Broken>,
+    older: Option<Anomaly>,
     /// The last entry that the receiver accepted, as `(index, term, step)`.
     pub(super) accepted: Option<(u64, u64, u32)>,
     /// Whether the receiver has yet to persist this vote or entry.
     pub(super) is_unsaved: bool,
     /// The receiver's incarnation and state when it responded.
-    answer: Option<Answerer>,
+    response: Option<ResponderState>,
 }
 
 /// The state of a server when it sent a response.
 #[derive(Debug, Clone, Copy)]
-struct Answerer {
+struct ResponderState {
     incarnation: u64,
     term: u64,
     term_step: u32,
@@ -64,8 +64,8 @@ struct Answerer {
 }
 
 impl Message {
-    const fn handled(&self) -> Handled {
-        Handled {
+    const fn handled(&self) -> HandledRpc {
+        HandledRpc {
             from: self.from,
             kind: self.kind,
             is_empty: self.is_empty,
@@ -75,30 +75,30 @@ impl Message {
 }
 
 impl Cluster {
-    pub(super) fn request(
+    pub(super) fn on_request(
         &mut self,
         (from, to): (usize, usize),
         request: &Request<'_>,
         text: &[u8],
     ) {
         let fields = &request.fields;
-        let kind = match Kind::of(request.call) {
+        let kind = match Kind::from_method(request.call) {
             Kind::Vote if fields.is_pre_vote() => Kind::Other,
             kind => kind,
         };
         let (term, entries) = (fields.term(), fields.entries());
         if kind == Kind::Vote {
-            self.names_last(from, fields.last());
+            self.confirm_last_index(from, fields.last_log_index());
         }
         let server = &self.servers[from];
         let count: u64 = entries
             .iter()
             .map(|(count, _)| *count)
             .fold(0, u64::saturating_add);
-        let previous = fields.previous();
+        let previous = fields.prev_log_index();
         let before = previous.and_then(|previous| u64::try_from(previous).ok());
         // A request can be sent after its sender has entered a newer term and changed its log.
-        let is_current = term.is_none() || term == server.now().map(|now| now.term);
+        let is_current = term.is_none() || term == server.current().map(|now| now.term);
         let message = Message {
             from,
             to,
@@ -108,7 +108,7 @@ impl Cluster {
             is_empty: entries.is_empty(),
             previous,
             last: before.map(|before| before.saturating_add(count)),
-            code: request.causes.place(),
+            code: request.causes.location(),
             has_flag: fields.has_flag(),
             candidate: (server.log_end.filter(|_| is_current), server.term_step),
             vote: 0,
@@ -118,227 +118,227 @@ impl Cluster {
             older: None,
             accepted: None,
             is_unsaved: false,
-            answer: None,
+            response: None,
         };
-        if self.messages.len() >= MESSAGES_MAX {
+        if self.messages.len() >= MAX_MESSAGES {
             self.messages.pop_first();
         }
         self.messages.insert(request.rpc, message);
-        let now = server.now().map(|now| (now.term, now.leads, now.step));
+        let now = server.current().map(|now| (now.term, now.leads, now.step));
         let Some((own, leads, state)) = now else {
             return;
         };
         if kind == Kind::Vote {
-            self.progress.asks(from, own, self.now);
+            self.progress.on_campaign(from, own, self.now);
             if term.is_none_or(|term| term == own) && leads == Some(false) {
-                self.stands(from, own);
+                self.on_campaign(from, own);
             }
         } else if let Some(term) = term {
-            self.sends(from, kind, term, text);
+            self.on_leader_request(from, kind, term, text);
             let newest = entries.iter().map(|(_, term)| *term).max();
             if let Some(of) = newest.filter(|of| *of > term && self.knows_terms) {
                 let step = self.steps.push((self.now, from), state, None, text);
-                let broken = Broken::SentNewerEntry { term, of };
-                self.violation(broken, (state, step), (from, from));
+                let anomaly = Anomaly::SentNewerEntry { term, of };
+                self.report(anomaly, (state, step), (from, from));
             }
         }
     }
 
     /// Handles a non-vote request, which implies that the sender acts as leader of `term`.
-    fn sends(&mut self, from: usize, kind: Kind, term: u64, text: &[u8]) {
+    fn on_leader_request(&mut self, from: usize, kind: Kind, term: u64, text: &[u8]) {
         let server = &self.servers[from];
-        let Some(now) = server.now() else {
+        let Some(now) = server.current() else {
             return;
         };
         if now.is_leader() && term == now.term {
             self.knows_terms |= kind != Kind::Other;
-            self.prove_leader(from, term);
+            self.confirm_leader(from, term);
         } else if matches!(kind, Kind::Append | Kind::Snapshot)
             && server.never_led
             && term == now.term
-            && server.pretends.is_none()
+            && server.suspect_send.is_none()
         {
             let step = self.steps.push((self.now, from), now.step, None, text);
-            self.servers[from].pretends = Some((term, step));
+            self.servers[from].suspect_send = Some((term, step));
         }
     }
 
     /// Records the implicit self-vote of a candidate that requests votes.
-    fn stands(&mut self, id: usize, term: u64) {
-        self.learn_ballot(id);
+    fn on_campaign(&mut self, id: usize, term: u64) {
+        self.learn_vote_encoding(id);
         self.servers[id].add_voter(term, id);
-        if self.voted(id) == Some(id) {
+        if self.current_vote(id) == Some(id) {
             let step = self.servers[id].vote_step;
-            self.grant(id, term, id, step);
+            self.record_grant(id, term, id, step);
         }
     }
 
     /// Handles a progress event for request `rpc`.
-    pub(super) fn message(&mut self, rpc: u64, step: &Step<'_>, text: &[u8]) {
+    pub(super) fn on_progress(&mut self, rpc: u64, step: &Step<'_>, text: &[u8]) {
         match step {
-            Step::There => {
+            Step::Delivered => {
                 if let Some(message) = self.messages.get_mut(&rpc) {
                     let server = &mut self.servers[message.to];
                     server.open.push(rpc);
-                    let own = server.now().map(|now| now.term);
+                    let own = server.current().map(|now| now.term);
                     message.is_newer =
                         own.is_none() || message.term.is_none_or(|term| Some(term) > own);
                     if let Some(term) = message.term.filter(|_| message.kind == Kind::Vote) {
-                        server.add_request(term, message.from);
+                        server.add_vote_request(term, message.from);
                     }
                     if message.kind == Kind::Snapshot {
                         server.snapshot_handler.clone_from(&message.call);
                     }
                 }
             }
-            Step::Takes(_) | Step::Later(_) | Step::Held(_) => {}
-            Step::Answered => self.answered(rpc, text),
+            Step::Latency(_) | Step::Delayed(_) | Step::Held(_) => {}
+            Step::Responded => self.on_response_sent(rpc, text),
             Step::Unsaved => {
                 if let Some(message) = self.messages.get_mut(&rpc) {
                     message.is_unsaved = true;
                 }
             }
-            Step::Back(reply) => {
+            Step::Returned(reply) => {
                 if let Some(message) = self.messages.remove(&rpc) {
                     self.servers[message.to].open.retain(|open| *open != rpc);
-                    self.back(&message, reply, text);
+                    self.on_response(&message, reply, text);
                 }
             }
             Step::Lost => {
                 if let Some(message) = self.messages.remove(&rpc) {
                     self.servers[message.to].open.retain(|open| *open != rpc);
-                    self.lost(&message);
+                    self.on_lost(&message);
                 }
             }
         }
     }
 
-    fn answered(&mut self, rpc: u64, text: &[u8]) {
+    fn on_response_sent(&mut self, rpc: u64, text: &[u8]) {
         let Some(message) = self.messages.get(&rpc) else {
             return;
         };
-        let (to, about) = (message.to, Some(message.handled()));
+        let (to, handled) = (message.to, Some(message.handled()));
         let server = &self.servers[to];
         // The contents of a response are only known on arrival, but explanations need its send
         // time.
-        let state = server.now().map_or(0, |now| now.step);
+        let state = server.current().map_or(0, |now| now.step);
         let step = match message.kind == Kind::Vote || message.is_unsaved {
-            true => self.steps.push((self.now, to), state, about, text),
+            true => self.steps.push((self.now, to), state, handled, text),
             false => 0,
         };
-        let answer = server.now().map(|now| Answerer {
+        let response = server.current().map(|now| ResponderState {
             incarnation: server.incarnation,
             term: now.term,
             term_step: server.term_step,
-            voted: self.voted(to),
+            voted: self.current_vote(to),
             step,
         });
         self.servers[to].open.retain(|open| *open != rpc);
         if let Some(message) = self.messages.get_mut(&rpc) {
-            message.answer = answer;
+            message.response = response;
         }
     }
 
     /// Returns the step at which a request was answered. If that was not recorded, uses the current
     /// line, at which the response arrives.
-    fn answer_step(&mut self, message: &Message, text: &[u8]) -> u32 {
-        let kept = message.answer.map(|answer| answer.step);
-        kept.filter(|step| *step > 0).unwrap_or_else(|| {
-            let about = Some(message.handled());
-            self.steps.push((self.now, message.to), 0, about, text)
+    fn response_step(&mut self, message: &Message, text: &[u8]) -> u32 {
+        let recorded = message.response.map(|response| response.step);
+        recorded.filter(|step| *step > 0).unwrap_or_else(|| {
+            let handled = Some(message.handled());
+            self.steps.push((self.now, message.to), 0, handled, text)
         })
     }
 
     /// Records a vote that is visible in the voter's state even though the response was lost.
-    fn lost(&mut self, message: &Message) {
-        if message.vote > 0 && message.answer.is_some() {
-            self.gave_vote(message, message.vote);
+    fn on_lost(&mut self, message: &Message) {
+        if message.vote > 0 && message.response.is_some() {
+            self.record_vote(message, message.vote);
         }
     }
 
-    fn gave_vote(&mut self, message: &Message, step: u32) {
-        let Some(answer) = message.answer else {
+    fn record_vote(&mut self, message: &Message, step: u32) {
+        let Some(response) = message.response else {
             return;
         };
         let term = message.term.or(message.vote_term);
-        let (voter, term) = (message.to, term.unwrap_or(answer.term));
-        if answer.incarnation == self.servers[voter].incarnation && answer.term == term {
-            self.grant(voter, term, message.from, step);
+        let (voter, term) = (message.to, term.unwrap_or(response.term));
+        if response.incarnation == self.servers[voter].incarnation && response.term == term {
+            self.record_grant(voter, term, message.from, step);
         }
     }
 
     /// Handles the arrival of a response at the request's sender.
-    fn back(&mut self, message: &Message, reply: &Fields<'_>, text: &[u8]) {
+    fn on_response(&mut self, message: &Message, reply: &Fields<'_>, text: &[u8]) {
         let (sender, receiver) = (message.from, message.to);
-        let yes = reply.is_success(message.kind);
-        self.progress.answer(message, yes, self.now);
-        let own = self.servers[sender].now().map_or(0, |now| now.term);
+        let success = reply.is_success(message.kind);
+        self.progress.on_response(message, success, self.now);
+        let own = self.servers[sender].current().map_or(0, |now| now.term);
         let is_late = message.term.is_some_and(|term| term < own);
-        let is_copy = message.kind != Kind::Snapshot && yes == Some(true);
-        if message.kind == Kind::Vote || is_late && is_copy {
+        let is_ack = message.kind != Kind::Snapshot && success == Some(true);
+        if message.kind == Kind::Vote || is_late && is_ack {
             // The step belongs to the sender and refers to its own request.
-            let about = Some(Handled {
+            let handled = Some(HandledRpc {
                 from: receiver,
                 ..message.handled()
             });
-            let state = self.servers[sender].now().map_or(0, |now| now.step);
-            let step = self.steps.push((self.now, sender), state, about, text);
+            let state = self.servers[sender].current().map_or(0, |now| now.step);
+            let step = self.steps.push((self.now, sender), state, handled, text);
             let server = &mut self.servers[sender];
             if message.kind == Kind::Vote {
                 // TinyKV may handle further responses before its first message as leader.
-                if !server.now().is_some_and(|now| now.is_leader()) {
-                    server.vote_answer = step;
+                if !server.current().is_some_and(|now| now.is_leader()) {
+                    server.vote_response = step;
                 }
             } else {
-                server.late_answers.push(LateAnswer {
+                server.stale_responses.push(StaleResponse {
                     from: receiver,
                     of: message.term.unwrap_or(0),
                     last: message.last,
                     step,
                 });
             }
-        } else if yes == Some(true) {
-            let late = &mut self.servers[sender].late_answers;
-            late.retain(|answer| answer.from != receiver);
+        } else if success == Some(true) {
+            let late = &mut self.servers[sender].stale_responses;
+            late.retain(|response| response.from != receiver);
         }
-        if message.kind == Kind::Vote && yes != Some(false) {
+        if message.kind == Kind::Vote && success != Some(false) {
             let term = message.term.unwrap_or(own);
             self.servers[sender].add_voter(term, receiver);
-            self.has_vote(message, yes);
+            self.on_vote_response(message, success);
         }
-        if message.kind == Kind::Vote && yes == Some(false) {
-            self.servers[receiver].refuses(sender, message.term.unwrap_or(own));
+        if message.kind == Kind::Vote && success == Some(false) {
+            self.servers[receiver].remove_vote_request(sender, message.term.unwrap_or(own));
             if message.restart > 0 {
-                self.refuses_and_waits(message, text);
+                self.check_timer_reset(message, text);
             }
         }
-        if yes == Some(true) && message.is_unsaved {
-            self.is_saved(message, text);
+        if success == Some(true) && message.is_unsaved {
+            self.report_unsaved(message, text);
         }
-        self.promise(message, yes, reply);
+        self.record_promise(message, success, reply);
     }
 
     /// R17: a server that rejects a candidate must not reset its election timer. Resetting it on a
     /// new term is common and mostly harmless, so that is allowed.
-    fn refuses_and_waits(&mut self, message: &Message, text: &[u8]) {
-        let voted = message.answer.and_then(|answer| answer.voted);
-        let may_wait = message.is_newer || voted == Some(message.from);
-        if let Some(term) = message.term.filter(|_| !may_wait) {
-            let step = self.answer_step(message, text);
-            let broken = Broken::TimerRestarted { term };
-            self.violation(broken, (message.restart, step), (message.to, message.from));
+    fn check_timer_reset(&mut self, message: &Message, text: &[u8]) {
+        let voted = message.response.and_then(|response| response.voted);
+        let may_reset = message.is_newer || voted == Some(message.from);
+        if let Some(term) = message.term.filter(|_| !may_reset) {
+            let step = self.response_step(message, text);
+            let anomaly = Anomaly::TimerRestarted { term };
+            self.report(anomaly, (message.restart, step), (message.to, message.from));
         }
     }
 
     /// Records an election timer reset inside a vote request handler.
-    pub(super) fn restarts_timer(&mut self, id: usize, function: &str, text: &[u8]) {
+    pub(super) fn on_timer_reset(&mut self, id: usize, function: &str, text: &[u8]) {
         let open = self.servers[id].open.iter().copied();
         let mut open = open.filter(|rpc| {
             let message = self.messages.get(rpc);
             message.is_some_and(|message| *message.call == *function)
         });
         if let (Some(rpc), None) = (open.next(), open.next()) {
-            let state = self.servers[id].now().map_or(0, |now| now.step);
+            let state = self.servers[id].current().map_or(0, |now| now.step);
             let step = self.steps.push((self.now, id), state, None, text);
             if let Some(message) = self.messages.get_mut(&rpc) {
                 message.restart = step;
@@ -347,83 +347,83 @@ impl Cluster {
     }
 
     /// R6: reports a response from an earlier term that is counted as a replica.
-    pub(super) fn counts_outdated(
+    pub(super) fn on_stale_match(
         &mut self,
         (leader, follower): (usize, usize),
         (term, of): (u64, u64),
         text: &[u8],
     ) {
-        let state = self.servers[leader].now().map_or(0, |now| now.step);
+        let state = self.servers[leader].current().map_or(0, |now| now.step);
         let step = self.steps.push((self.now, leader), state, None, text);
-        let late = self.servers[leader].late_answers.iter();
-        let mut late = late.filter(|answer| (answer.from, answer.of) == (follower, of));
+        let late = self.servers[leader].stale_responses.iter();
+        let mut late = late.filter(|response| (response.from, response.of) == (follower, of));
         // Without a match, it was a snapshot response, which only covers committed entries.
-        if let Some(answer) = late.next_back().map(|answer| answer.step) {
-            let broken = Broken::OutdatedAnswer { term, of };
-            self.violation(broken, (answer, step), (leader, follower));
+        if let Some(response) = late.next_back().map(|response| response.step) {
+            let anomaly = Anomaly::OutdatedAnswer { term, of };
+            self.report(anomaly, (response, step), (leader, follower));
         }
     }
 
     /// R12: a vote or entry must be persisted before it is acknowledged.
-    fn is_saved(&mut self, message: &Message, text: &[u8]) {
+    fn report_unsaved(&mut self, message: &Message, text: &[u8]) {
         let is_vote = message.kind == Kind::Vote && message.vote > 0;
-        let (broken, first) = match (message.kind, message.accepted, message.term) {
+        let (anomaly, first) = match (message.kind, message.accepted, message.term) {
             (Kind::Vote, _, Some(term)) if is_vote => {
                 let to = message.from;
-                (Broken::VoteUnsaved { term, to }, message.vote)
+                (Anomaly::VoteUnsaved { term, to }, message.vote)
             }
             (Kind::Append, Some((index, term, step)), _) => {
-                (Broken::EntryUnsaved { index, term }, step)
+                (Anomaly::EntryUnsaved { index, term }, step)
             }
             _ => return,
         };
-        let step = self.answer_step(message, text);
-        self.violation(broken, (first, step), (message.to, message.to));
+        let step = self.response_step(message, text);
+        self.report(anomaly, (first, step), (message.to, message.to));
     }
 
     /// Handles a vote response that is not a rejection.
-    fn has_vote(&mut self, message: &Message, yes: Option<bool>) {
-        self.knows_grants |= yes == Some(true);
+    fn on_vote_response(&mut self, message: &Message, success: Option<bool>) {
+        self.knows_grants |= success == Some(true);
         if message.vote > 0 {
-            self.gave_vote(message, message.vote);
-            if let Some(older) = message.older.filter(|_| yes == Some(true)) {
+            self.record_vote(message, message.vote);
+            if let Some(older) = message.older.filter(|_| success == Some(true)) {
                 let steps = (message.candidate.1, message.vote);
-                self.violation(older, steps, (message.to, message.from));
+                self.report(older, steps, (message.to, message.from));
             }
-        } else if yes == Some(true)
+        } else if success == Some(true)
             && !message.has_flag
-            && let Some(answer) = message.answer
-            && answer.voted != Some(message.from)
-            && message.term == Some(answer.term)
+            && let Some(response) = message.response
+            && response.voted != Some(message.from)
+            && message.term == Some(response.term)
         {
             // The voter granted the vote without recording it.
-            self.gave_vote(message, answer.step);
+            self.record_vote(message, response.step);
         }
     }
 
     /// Records the state that a response acknowledges, which must survive a restart.
-    fn promise(&mut self, message: &Message, yes: Option<bool>, reply: &Fields<'_>) {
-        let Some(answer) = message.answer else {
+    fn record_promise(&mut self, message: &Message, success: Option<bool>, reply: &Fields<'_>) {
+        let Some(response) = message.response else {
             return;
         };
         let server = &mut self.servers[message.to];
-        if server.incarnation != answer.incarnation {
+        if server.incarnation != response.incarnation {
             return;
         }
         // The server may have cleared its vote while the response was in flight.
         let still_votes = server.vote_step <= message.vote;
         let promises = &mut server.promises;
-        if reply.term() == Some(answer.term)
-            && promises.term.is_none_or(|(term, _)| term < answer.term)
+        if reply.term() == Some(response.term)
+            && promises.term.is_none_or(|(term, _)| term < response.term)
         {
-            promises.term = Some((answer.term, answer.term_step));
+            promises.term = Some((response.term, response.term_step));
         }
-        if yes != Some(true) {
+        if success != Some(true) {
             return;
         }
         if message.kind == Kind::Vote {
-            if message.vote > 0 && still_votes && message.term == Some(answer.term) {
-                promises.vote = Some((answer.term, message.from, message.vote));
+            if message.vote > 0 && still_votes && message.term == Some(response.term) {
+                promises.vote = Some((response.term, message.from, message.vote));
             }
         } else if let Some((index, term, step)) = message.accepted
             && server
@@ -436,7 +436,7 @@ impl Cluster {
     }
 
     /// Returns the request that a server is handling in `function`, unless that is ambiguous.
-    pub(super) fn handled_by(&self, id: usize, function: &str) -> Option<Handled> {
+    pub(super) fn handled_request(&self, id: usize, function: &str) -> Option<HandledRpc> {
         let open = self.servers[id].open.iter();
         let open = open.filter_map(|rpc| self.messages.get(rpc));
         let is_called = |call: &str| call == function || function == TINYKV_HANDLER;
@@ -448,7 +448,7 @@ impl Cluster {
     }
 
     /// Drops the in-flight requests of a stopped server.
-    pub(super) fn forget_requests(&mut self, id: usize) {
+    pub(super) fn drop_requests(&mut self, id: usize) {
         self.servers[id].open.clear();
         let sent = self
             .messages
@@ -458,8 +458,8 @@ impl Cluster {
         for rpc in sent {
             if let Some(message) = self.messages.remove(&rpc) {
                 self.servers[message.to].open.retain(|open| *open != rpc);
-                if message.vote > 0 && message.answer.is_some() {
-                    self.gave_vote(&message, message.vote);
+                if message.vote > 0 && message.response.is_some() {
+                    self.record_vote(&message, message.vote);
                 }
             }
         }
@@ -467,15 +467,20 @@ impl Cluster {
 
     /// Handles a change of vote, which only counts if the candidate requested it in this term.
     /// `old` is the previous state.
-    pub(super) fn votes(&mut self, id: usize, voted: Option<usize>, old: Option<&Observation>) {
+    pub(super) fn on_vote_change(
+        &mut self,
+        id: usize,
+        voted: Option<usize>,
+        old: Option<&Observation>,
+    ) {
         let server = &self.servers[id];
-        let (Some(now), Some(to)) = (server.now(), voted) else {
+        let (Some(now), Some(to)) = (server.current(), voted) else {
             return;
         };
         let (term, step, end) = (now.term, now.step, now.log_end());
         let handled = self.steps.get(step).and_then(|step| step.handled);
-        let is_of_leader = |by: Handled| matches!(by.kind, Kind::Append | Kind::Snapshot);
-        if handled.is_some_and(|by| by.from == to && is_of_leader(by)) {
+        let is_from_leader = |by: HandledRpc| matches!(by.kind, Kind::Append | Kind::Snapshot);
+        if handled.is_some_and(|by| by.from == to && is_from_leader(by)) {
             // Some implementations store the leader as their vote, then grant its delayed request.
             self.servers[to].add_voter(term, id);
             return;
@@ -491,8 +496,8 @@ impl Cluster {
             let Some(message) = self.messages.get_mut(rpc) else {
                 continue;
             };
-            let is_asked = message.kind == Kind::Vote && message.from == to;
-            if !is_asked || message.term.is_some_and(|asked| asked != term) {
+            let is_requested = message.kind == Kind::Vote && message.from == to;
+            if !is_requested || message.term.is_some_and(|requested| requested != term) {
                 continue;
             }
             (message.vote, message.vote_term, is_open) = (step, Some(term), true);
@@ -500,99 +505,110 @@ impl Cluster {
             let ends = own.zip(message.candidate.0);
             let older = ends.filter(|(own, candidate)| candidate < own);
             message.older =
-                older.map(|(own, candidate)| Broken::VotedForOlderLog { own, candidate });
+                older.map(|(own, candidate)| Anomaly::VotedForOlderLog { own, candidate });
         }
-        let was_asked = server.was_asked_by(to, term);
+        let was_requested = server.has_request_from(to, term);
         let candidate = &mut self.servers[to];
         candidate.add_voter(term, id);
         // Some implementations respond later with a separate RPC. A known leader in the vote field
         // does not count as a vote, because heartbeats may set it.
         self.votes_in_known_terms |= is_open && had_term;
-        if !is_open && was_asked && candidate.newest_led < term {
-            self.grant(id, term, to, step);
+        if !is_open && was_requested && candidate.last_led_term < term {
+            self.record_grant(id, term, to, step);
         }
     }
 
     /// Confirms that a server is leader of `term`, after it sends a message or accepts a command.
-    pub(super) fn prove_leader(&mut self, id: usize, term: u64) {
+    pub(super) fn confirm_leader(&mut self, id: usize, term: u64) {
         if self.servers[id].leads == Some(term) {
             return;
         }
         let server = &mut self.servers[id];
         server.leads = Some(term);
-        server.newest_led = server.newest_led.max(term);
+        server.last_led_term = server.last_led_term.max(term);
         let others = server.voters(term);
         let voters = u64::from((others | 1 << id).count_ones());
-        let (enter, answer) = (server.term_step, server.vote_answer);
+        let (enter, response) = (server.term_step, server.vote_response);
         let led_before = server.led_before.take();
-        let state = server.now().map_or(enter, |now| now.step);
-        let size = self.size_for(id) as u64;
+        let state = server.current().map_or(enter, |now| now.step);
+        let size = self.min_group_size(id) as u64;
         if size > 0 && self.knows_grants && voters * 2 <= size {
             if let Some(from) = led_before {
-                let broken = Broken::StaysLeader { from, term };
-                self.violation(broken, (enter, state), (id, id));
+                let anomaly = Anomaly::StaysLeader { from, term };
+                self.report(anomaly, (enter, state), (id, id));
             } else {
-                let broken = Broken::LeadsWithoutVotes {
+                let anomaly = Anomaly::LeadsWithoutVotes {
                     term,
                     votes: voters,
                     size,
                 };
-                let first = if answer > 0 { answer } else { state };
-                self.violation(broken, (first, state), (id, id));
+                let first = if response > 0 { response } else { state };
+                self.report(anomaly, (first, state), (id, id));
             }
         }
-        self.settle(id);
-        self.progress.leads(id, term, state, self.now);
+        self.check_state(id);
+        self.progress.on_leader(id, term, state, self.now);
     }
 
     /// Runs the checks that were deferred until the server's next state.
-    pub(super) fn resolve(&mut self, id: usize) {
+    pub(super) fn run_deferred_checks(&mut self, id: usize) {
         let server = &mut self.servers[id];
         let Some(now) = &server.state else {
             return;
         };
         let (own, commit, step) = (now.term, now.commit, now.step);
-        let (pretends, early) = (server.pretends.take(), server.early.take());
-        if let Some((term, sent)) = pretends
+        let (suspect_send, early) = (server.suspect_send.take(), server.early.take());
+        if let Some((term, sent)) = suspect_send
             && (own != term || server.never_led)
             && self.knows_terms
         {
             let state = self.steps.get(sent).map_or(step, |sent| sent.before);
-            let broken = Broken::SendsWithoutLeading { term };
-            self.violation(broken, (state, sent), (id, id));
+            let anomaly = Anomaly::SendsWithoutLeading { term };
+            self.report(anomaly, (state, sent), (id, id));
         }
         if let Some((applied, sent)) = early
             && let Some(commit) = commit.filter(|commit| *commit < applied)
         {
-            self.applied_early(id, (applied, commit), (sent, step));
+            self.check_early_apply(id, (applied, commit), (sent, step));
         }
     }
 
     /// Checks that a restarted server still has the state that it acknowledged before.
     pub(super) fn check_promises(&mut self, id: usize) {
         let server = &mut self.servers[id];
-        if !server.has_reported || server.owed.is_empty() {
+        if !server.has_reported || server.unverified.is_empty() {
             return;
         }
-        let owed = std::mem::take(&mut server.owed);
+        let unverified = std::mem::take(&mut server.unverified);
         server.promises = super::server::Promises::default();
         let Some((step, to)) = server.state.as_ref().map(|now| (now.step, now.term)) else {
             return;
         };
-        if let Some((from, told)) = owed.term.filter(|(term, _)| owed.saved_term >= *term) {
-            self.violation(Broken::TermNotRestored { from, to }, (told, step), (id, id));
-        } else if let Some((term, candidate, voted)) = owed.vote {
+        if let Some((from, term_step)) = unverified
+            .term
+            .filter(|(term, _)| unverified.saved_term >= *term)
+        {
+            self.report(
+                Anomaly::TermNotRestored { from, to },
+                (term_step, step),
+                (id, id),
+            );
+        } else if let Some((term, candidate, voted)) = unverified.vote {
             let to = candidate;
-            let broken = match owed.is_vote_saved {
-                true => Broken::VoteNotRestored { term, to },
-                false => Broken::VoteNotSaved { term, to },
+            let anomaly = match unverified.is_vote_saved {
+                true => Anomaly::VoteNotRestored { term, to },
+                false => Anomaly::VoteNotSaved { term, to },
             };
-            self.violation(broken, (voted, step), (id, id));
-        } else if let Some((from, told)) = owed.term {
-            self.violation(Broken::TermNotSaved { from, to }, (told, step), (id, id));
-        } else if let Some((index, term, accepted)) = owed.entry {
-            self.violation(
-                Broken::EntryNotSaved { index, term },
+            self.report(anomaly, (voted, step), (id, id));
+        } else if let Some((from, term_step)) = unverified.term {
+            self.report(
+                Anomaly::TermNotSaved { from, to },
+                (term_step, step),
+                (id, id),
+            );
+        } else if let Some((index, term, accepted)) = unverified.entry {
+            self.report(
+                Anomaly::EntryNotSaved { index, term },
                 (accepted, step),
                 (id, id),
             );

@@ -40,14 +40,14 @@ pub use trace::{Applied, Code};
 
 pub use self::evidence::{Change, Effect, Evidence, Subject, TermRuns, TracedMessage, evidence};
 pub use self::history::{FieldHistory, LogEntry, SavedDifference, ServerField};
-pub use self::outcome::{BrokenRule, Moment, Outcome, Standstill};
+pub use self::outcome::{Moment, Outcome, Stall, TraceViolation};
 pub use self::test_actions::{Fault, TestAction, TestActions};
 
 pub(crate) use self::report::report;
 pub(crate) use self::stores::StoreViolation;
 
 /// Maximum number of Raft groups checked.
-const GROUPS_MAX: usize = 64;
+const MAX_GROUPS: usize = 64;
 
 /// A streaming checker for one run.
 #[derive(Debug, Default)]
@@ -56,7 +56,7 @@ pub struct TraceChecker {
     /// The client history of the current test.
     requests: Requests,
     /// TinyKV stores with a blocked worker.
-    waiting: BTreeMap<u32, Standstill>,
+    waiting: BTreeMap<u32, Stall>,
     /// TinyKV regions in which client requests keep failing.
     outages: Outages,
     /// The persisted state of the TinyKV stores.
@@ -64,9 +64,9 @@ pub struct TraceChecker {
     /// Regions that are no longer checked. See [`Line::SharedId`].
     ambiguous: BTreeSet<u32>,
     /// The first violation from an earlier test or an ambiguous region.
-    broken: Option<BrokenRule>,
+    violation: Option<TraceViolation>,
     /// The stall in the first failed test that had one.
-    standstill: Option<Standstill>,
+    stall: Option<Stall>,
     /// Whether any server reported its state. Most rules cannot be checked otherwise.
     pub(crate) has_states: bool,
     /// Whether a region or part of the client history was not checked.
@@ -83,32 +83,32 @@ impl TraceChecker {
     /// Checks one line of a run, without its line break. Returns the event, so that the caller need
     /// not parse it again, or `None` if the line is program output.
     pub fn read<'a>(&mut self, line: &'a [u8]) -> Option<Timed<'a>> {
-        let timed = Timed::read(line);
+        let timed = Timed::parse(line);
         match &timed {
             Some(timed) if timed.line.is_auxiliary() => {}
-            Some(timed) => self.event(timed, line),
-            None => self.output(line),
+            Some(timed) => self.handle_event(timed, line),
+            None => self.handle_output(line),
         }
         timed
     }
 
-    fn event(&mut self, timed: &Timed<'_>, line: &[u8]) {
+    fn handle_event(&mut self, timed: &Timed<'_>, line: &[u8]) {
         self.has_states |= matches!(timed.line, Line::State(_));
         // TinyKV clients are not tied to a region, and a new region is not a new cluster.
         if timed.group == 0 {
-            self.requests.take(timed.us, &timed.line);
+            self.requests.record(timed.us, &timed.line);
         }
         match &timed.line {
-            Line::Ask(_) | Line::Answer(_) => {}
-            Line::WaitingWorker(still) => {
-                let waits = Standstill::of_worker(timed.us, still);
-                self.waiting.insert(store_of(still.store), waits);
+            Line::Invocation(_) | Line::Completion(_) => {}
+            Line::WaitingWorker(worker) => {
+                let stall = Stall::from_blocked_worker(timed.us, worker);
+                self.waiting.insert(store_of(worker.store), stall);
             }
-            Line::Moves(store) => {
+            Line::WorkerResumed(store) => {
                 self.waiting.remove(&store_of(*store));
             }
             Line::SharedId if self.groups.contains_key(&timed.group) => {
-                self.broken = self.first_broken();
+                self.violation = self.first_violation();
                 self.groups.remove(&timed.group);
                 self.ambiguous.insert(timed.group);
                 self.is_partial = true;
@@ -118,10 +118,10 @@ impl TraceChecker {
             // A network fault affects all regions of a store.
             Line::Link { .. } | Line::Network { .. } if self.has_regions() => {
                 for region in self.groups.values_mut() {
-                    region.take(timed, line);
+                    region.handle_event(timed, line);
                 }
             }
-            _ => self.take(timed, line),
+            _ => self.handle_group_event(timed, line),
         }
     }
 
@@ -133,9 +133,9 @@ impl TraceChecker {
     }
 
     /// Processes a line that belongs to one group.
-    fn take(&mut self, timed: &Timed<'_>, line: &[u8]) {
+    fn handle_group_event(&mut self, timed: &Timed<'_>, line: &[u8]) {
         let number = timed.group;
-        if !self.groups.contains_key(&number) && self.groups.len() < GROUPS_MAX {
+        if !self.groups.contains_key(&number) && self.groups.len() < MAX_GROUPS {
             let other = self.groups.values().next();
             let cut = other.map(|other| other.cut.clone()).unwrap_or_default();
             self.groups.insert(number, Cluster::new(cut));
@@ -145,29 +145,29 @@ impl TraceChecker {
             return;
         };
         match &timed.line {
-            Line::Store(saved) => self.stores.take((number, timed.us), saved, line, group),
-            Line::State(state) => self.stores.state((number, timed.us), state, line, group),
-            Line::Response(response) => self.stores.response(timed.us, response, line, group),
+            Line::Store(saved) => self.stores.on_write((number, timed.us), saved, line, group),
+            Line::State(state) => self.stores.on_state((number, timed.us), state, line, group),
+            Line::Response(response) => self.stores.on_response(timed.us, response, line, group),
             // Also forwarded to the group, because an idle region has nothing else to advance its
             // clock.
-            Line::Unserved(how) => self.outages.take(number, timed.us, how),
-            Line::Start { server, .. } => self.stores.start((number, *server), group),
+            Line::Unserved(failure) => self.outages.record(number, timed.us, failure),
+            Line::Start { server, .. } => self.stores.on_start((number, *server), group),
             // A store that was able to stop is no longer blocked.
             Line::Crash { server, .. } => {
                 self.waiting.remove(&store_of(*server));
             }
             _ => {}
         }
-        group.take(timed, line);
+        group.handle_event(timed, line);
     }
 
     /// Processes a line of test output.
-    fn output(&mut self, line: &[u8]) {
+    fn handle_output(&mut self, line: &[u8]) {
         let text = String::from_utf8_lossy(line);
         if text.starts_with("=== RUN") {
-            self.settle();
+            self.check_pending();
             // The next test starts new servers with the same names.
-            self.broken = self.first_broken();
+            self.violation = self.first_violation();
             self.groups.clear();
             self.stores = Stores::default();
             self.waiting.clear();
@@ -178,81 +178,81 @@ impl TraceChecker {
             for group in self.groups.values_mut() {
                 group.on_out_of_order_apply(&text);
             }
-        } else if text.trim_start().starts_with("--- FAIL") && self.standstill.is_none() {
-            self.standstill = self.newest_standstill();
+        } else if text.trim_start().starts_with("--- FAIL") && self.stall.is_none() {
+            self.stall = self.current_stall();
         }
     }
 
     /// Whether a violation has been found. Cheap enough to call after every line.
     #[must_use]
-    pub fn is_broken(&self) -> bool {
+    pub fn has_violation(&self) -> bool {
         let mut groups = self.groups.values();
-        self.broken.is_some() || groups.any(|group| group.first_violation().is_some())
+        self.violation.is_some() || groups.any(|group| group.first_violation().is_some())
     }
 
-    fn first_broken(&self) -> Option<BrokenRule> {
-        self.broken.clone().or_else(|| {
+    fn first_violation(&self) -> Option<TraceViolation> {
+        self.violation.clone().or_else(|| {
             let groups = self.groups.values();
             let broken = groups.filter_map(|group| Some(group.explain(group.first_violation()?)));
             broken.min_by_key(|broken| broken.moments.last().map(|moment| moment.us))
         })
     }
 
-    fn newest_standstill(&self) -> Option<Standstill> {
-        let waiting = self.waiting.values().min_by_key(|still| still.since_us);
-        let groups = || self.groups.values().find_map(Cluster::standstill);
-        let outage = || self.outages.standstill(&self.groups);
+    fn current_stall(&self) -> Option<Stall> {
+        let waiting = self.waiting.values().min_by_key(|stall| stall.since_us);
+        let groups = || self.groups.values().find_map(Cluster::find_stall);
+        let outage = || self.outages.find_stall(&self.groups);
         waiting.cloned().or_else(outage).or_else(groups)
     }
 
     /// Returns the number of servers and terms in the latest test.
-    pub(crate) fn size(&self) -> (usize, usize) {
+    pub(crate) fn server_and_term_counts(&self) -> (usize, usize) {
         let groups = self.groups.values();
         let started = |group: &Cluster| {
             let servers = group.servers.iter();
             servers.filter(|server| server.incarnation > 0).count()
         };
-        let sizes = groups.map(|group| (started(group), group.terms()));
+        let sizes = groups.map(|group| (started(group), group.term_count()));
         sizes.fold((0, 0), |all, one| (all.0 + one.0, all.1 + one.1))
     }
 
     /// Returns the outcome of the run so far.
     #[must_use]
     pub fn outcome(&self) -> Outcome {
-        let standstill = self.standstill.clone();
+        let standstill = self.stall.clone();
         Outcome {
-            broken: self.first_broken(),
-            standstill: standstill.or_else(|| self.newest_standstill()),
+            broken: self.first_violation(),
+            standstill: standstill.or_else(|| self.current_stall()),
         }
     }
 
     /// Ends the run and returns the final outcome.
     #[must_use]
     pub fn finish(mut self) -> Outcome {
-        self.settle();
+        self.check_pending();
         self.outcome()
     }
 
     /// Checks the pending states at the end of the input, then the client history. Raft violations
     /// come first because they are the root cause of incorrect responses.
-    pub(crate) fn settle(&mut self) {
+    pub(crate) fn check_pending(&mut self) {
         self.groups.values_mut().for_each(Cluster::finish);
         self.check_history();
     }
 
     /// Checks the client history for linearizability, unless a violation was already found.
     pub fn check_history(&mut self) {
-        if self.first_broken().is_none() {
-            self.broken = self.requests.check_linearizability();
+        if self.first_violation().is_none() {
+            self.violation = self.requests.check_linearizability();
             self.is_partial |= self.requests.is_partial();
         }
     }
 }
 
 /// Whether a line marks the start of a raftkit trace.
-pub(crate) fn begins_trace(line: &[u8]) -> bool {
+pub(crate) fn is_trace_start(line: &[u8]) -> bool {
     // The search avoids parsing each line of a large JSON log twice.
     line.starts_with(b"{")
         && memchr::memmem::find(line, b"\"start\"").is_some()
-        && Timed::read(line).is_some_and(|timed| matches!(timed.line, Line::Start { .. }))
+        && Timed::parse(line).is_some_and(|timed| matches!(timed.line, Line::Start { .. }))
 }

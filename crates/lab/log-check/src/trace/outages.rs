@@ -10,7 +10,7 @@ use trace::{Unserved, store_of};
 use crate::describe::message;
 
 use super::cluster::Cluster;
-use super::outcome::{Standstill, Still, name};
+use super::outcome::{Stall, StallKind, server_name};
 
 /// Microseconds without a failed request after which an outage is considered over. Clients time out
 /// after five seconds, so a longer gap means that a split moved their keys to another region.
@@ -33,7 +33,7 @@ pub(super) struct Outage {
 pub(super) struct Outages(BTreeMap<u32, (u64, u64, Outage)>);
 
 impl Outages {
-    pub(super) fn take(&mut self, region: u32, us: u64, line: &Unserved<'_>) {
+    pub(super) fn record(&mut self, region: u32, us: u64, line: &Unserved<'_>) {
         let outage = Outage {
             region,
             store: line.store,
@@ -51,20 +51,21 @@ impl Outages {
 
     /// Explains the oldest outage by a stall in the region's Raft group if there is one, and
     /// otherwise by the errors that clients receive.
-    pub(super) fn standstill(&self, groups: &BTreeMap<u32, Cluster>) -> Option<Standstill> {
+    pub(super) fn find_stall(&self, groups: &BTreeMap<u32, Cluster>) -> Option<Stall> {
         let now = groups.values().map(|group| group.now).max()?;
-        let lasting = self.0.values();
-        let lasting = lasting.filter(|(_, told, _)| told.saturating_add(OUTAGE_EXPIRY_US) >= now);
-        let (since_us, _, outage) = lasting.min_by_key(|(since, ..)| *since)?;
+        let ongoing = self.0.values();
+        let ongoing = ongoing
+            .filter(|(_, reported_us, _)| reported_us.saturating_add(OUTAGE_EXPIRY_US) >= now);
+        let (since_us, _, outage) = ongoing.min_by_key(|(since, ..)| *since)?;
         let group = groups.get(&outage.region)?;
-        group.standstill().or_else(|| {
-            let leader = group.progress.newest_leader();
-            let leader = leader.filter(|_| !group.has_unjudged);
+        group.find_stall().or_else(|| {
+            let leader = group.progress.latest_leader();
+            let leader = leader.filter(|_| !group.has_unchecked);
             let leader = leader.and_then(|id| u32::try_from(id).ok()).map(store_of);
-            Some(Standstill {
+            Some(Stall {
                 since_us: *since_us,
                 moments: Vec::new(),
-                still: Still::Unserved(Outage {
+                kind: StallKind::Unserved(Outage {
                     leader,
                     ..outage.clone()
                 }),
@@ -76,7 +77,7 @@ impl Outages {
 
 impl Outage {
     /// Returns the message key of the run-independent summary.
-    pub(super) const fn kind(&self) -> &'static str {
+    pub(super) const fn summary_key(&self) -> &'static str {
         match self.error.is_empty() {
             true => "summary-stall-store-unresponsive",
             false => "summary-stall-store-rejects",
@@ -91,7 +92,7 @@ impl Outage {
         };
         message!(
             key,
-            store = name(self.store),
+            store = server_name(self.store),
             region = self.region.to_string()
         )
     }
@@ -103,11 +104,13 @@ impl Outage {
             (true, Some(leader)) if leader == self.store => {
                 message!("stall-store-leader-unresponsive")
             }
-            (true, Some(leader)) => message!("stall-store-other-leads", leader = name(leader)),
+            (true, Some(leader)) => {
+                message!("stall-store-other-leads", leader = server_name(leader))
+            }
             (true, None) => message!("stall-store-no-responses"),
         };
         detail
-            .with("store", name(self.store))
+            .with("store", server_name(self.store))
             .with("times", self.times.to_string())
     }
 }

@@ -5,9 +5,9 @@ use serde::{Deserialize, Serialize};
 use trace::{Code, Kind, ResponseFlaw, WaitingWorker, store_of};
 use types::verdict::Invariant;
 
-use crate::finding::Broken;
+use crate::finding::Anomaly;
 
-use super::answers::{Exchange, WrongAnswer};
+use super::answers::{Exchange, InvalidResponse};
 use super::lagging::Lagging;
 use super::outages::Outage;
 use super::sources;
@@ -17,19 +17,20 @@ use super::stores::StoreViolation;
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Outcome {
     /// The first proven violation, if any.
-    pub broken: Option<BrokenRule>,
+    pub broken: Option<TraceViolation>,
     /// The stall at the end of the run. Only meaningful if the test failed without a violation.
-    pub standstill: Option<Standstill>,
+    pub standstill: Option<Stall>,
 }
 
 /// The first violation in a run.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct BrokenRule {
+pub struct TraceViolation {
     /// The corresponding invariant of the live checker.
     pub rule: Invariant,
     /// The evidence and the events leading up to it, in chronological order. Never empty.
     pub moments: Vec<Moment>,
-    what: What,
+    #[serde(rename = "what")]
+    kind: ViolationKind,
     /// Index of the moment that is the likely cause.
     blamed: Option<u32>,
     /// The RPC method of the blamed request, or empty if no request is blamed.
@@ -38,36 +39,36 @@ pub struct BrokenRule {
 
 /// The kind of violation.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-enum What {
+enum ViolationKind {
     /// A violation by one or two servers.
-    Servers(Broken, (u32, u32)),
+    Servers(Anomaly, (u32, u32)),
     /// An incorrect response to a client.
-    Answer(WrongAnswer),
+    Answer(InvalidResponse),
 }
 
-impl BrokenRule {
+impl TraceViolation {
     /// Creates a linearizability violation, which has no source location to blame.
-    pub(super) const fn of_answer(answer: WrongAnswer, moments: Vec<Moment>) -> Self {
+    pub(super) const fn from_response(response: InvalidResponse, moments: Vec<Moment>) -> Self {
         Self {
             rule: Invariant::Linearizable,
             moments,
-            what: What::Answer(answer),
+            kind: ViolationKind::Answer(response),
             blamed: None,
             call: String::new(),
         }
     }
 
     pub(super) fn new(
-        broken: Broken,
+        anomaly: Anomaly,
         servers: (u32, u32),
         moments: Vec<Moment>,
         blamed: Option<usize>,
         call: String,
     ) -> Self {
         Self {
-            rule: broken.invariant(),
+            rule: anomaly.invariant(),
             moments,
-            what: What::Servers(broken, servers),
+            kind: ViolationKind::Servers(anomaly, servers),
             blamed: blamed.and_then(|nth| u32::try_from(nth).ok()),
             call,
         }
@@ -76,81 +77,88 @@ impl BrokenRule {
     /// Describes this occurrence, such as S3 voting for both S0 and S4 in term 1.
     #[must_use]
     pub fn title(&self) -> Message {
-        let (broken, servers) = match &self.what {
-            What::Servers(broken, servers) => (*broken, servers),
-            What::Answer(answer) => return answer.title(),
+        let (anomaly, servers) = match &self.kind {
+            ViolationKind::Servers(anomaly, servers) => (*anomaly, servers),
+            ViolationKind::Answer(response) => return response.title(),
         };
-        let mut title = broken.title(|id| name(u32::try_from(id).unwrap_or(u32::MAX)));
-        match broken {
-            Broken::TermBeginsTwice { .. } if servers.0 == servers.1 => {
+        let mut title = anomaly.title(|id| server_name(u32::try_from(id).unwrap_or(u32::MAX)));
+        match anomaly {
+            Anomaly::TermBeginsTwice { .. } if servers.0 == servers.1 => {
                 title.key = "rule-term-twice-in-log".into();
             }
             // The trace also reports a negative index as 0.
-            Broken::CommitFell { to: 0, .. } => title.key = "rule-commit-decreased-to-none".into(),
+            Anomaly::CommitDecreased { to: 0, .. } => {
+                title.key = "rule-commit-decreased-to-none".into()
+            }
             _ => {}
         }
         title
-            .with("server", name(servers.0))
-            .with("other", name(servers.1))
+            .with("server", server_name(servers.0))
+            .with("other", server_name(servers.1))
     }
 
     /// Returns a summary that is the same for every run with this bug.
     #[must_use]
     pub fn kind(&self) -> Message {
-        Message::new(self.keys().0)
+        Message::new(self.message_keys().0)
     }
 
     /// Whether the violation is minor, so that the test's own failure may be more informative.
     #[must_use]
-    pub const fn is_mild(&self) -> bool {
-        const TWICE: Broken = Broken::Store(StoreViolation::Responds(ResponseFlaw::Second));
+    pub const fn is_minor(&self) -> bool {
+        const TWICE: Anomaly = Anomaly::Store(StoreViolation::Responds(ResponseFlaw::Second));
         matches!(
-            self.what,
-            What::Servers(Broken::TimerRestarted { .. } | TWICE, _)
+            self.kind,
+            ViolationKind::Servers(Anomaly::TimerRestarted { .. } | TWICE, _)
         )
     }
 
     /// Returns advice on how to fix the bug.
     #[must_use]
     pub fn advice(&self) -> Message {
-        Message::new(self.keys().1)
+        Message::new(self.message_keys().1)
     }
 
-    fn keys(&self) -> (&'static str, &'static str) {
-        let broken = match &self.what {
-            What::Servers(broken, _) => *broken,
-            What::Answer(answer) => return answer.kind(),
+    fn message_keys(&self) -> (&'static str, &'static str) {
+        let anomaly = match &self.kind {
+            ViolationKind::Servers(anomaly, _) => *anomaly,
+            ViolationKind::Answer(response) => return response.summary_keys(),
         };
-        let (kind, usual) = broken.kind();
-        let advice = match (broken, self.blamed().map(|moment| &moment.event)) {
+        let (kind, default_advice) = anomaly.summary_keys();
+        let advice = match (anomaly, self.blamed().map(|moment| &moment.event)) {
             // The leader counted correctly, but a follower removed an entry that it had accepted.
-            (Broken::CommittedByFew { .. }, Some(Event::Loses { .. })) => {
+            (Anomaly::CommittedByFew { .. }, Some(Event::Loses { .. })) => {
                 "advice-truncate-conflicts"
             }
             // The first vote was never cleared.
-            (Broken::VotedTwice { .. }, Some(Event::Votes { .. })) => "advice-check-vote",
-            (Broken::LeadsOnOthersVotes { .. }, Some(Event::Votes { .. })) => {
+            (Anomaly::VotedTwice { .. }, Some(Event::Votes { .. })) => "advice-check-vote",
+            (Anomaly::LeadsOnOthersVotes { .. }, Some(Event::Votes { .. })) => {
                 "advice-vote-for-self"
             }
-            (Broken::AppliedAgain { .. }, Some(Event::CommitFalls { .. })) => "advice-take-larger",
-            _ if self.blames_saver() => "advice-save-ready",
-            _ => usual,
+            (Anomaly::AppliedAgain { .. }, Some(Event::LowersCommit { .. })) => {
+                "advice-take-larger"
+            }
+            _ if self.blames_save_ready_state() => "advice-save-ready",
+            _ => default_advice,
         };
         (kind, advice)
     }
 
     fn is_unsaved(&self) -> bool {
         matches!(
-            self.what,
-            What::Servers(Broken::VoteUnsaved { .. } | Broken::EntryUnsaved { .. }, _)
+            self.kind,
+            ViolationKind::Servers(
+                Anomaly::VoteUnsaved { .. } | Anomaly::EntryUnsaved { .. },
+                _
+            )
         )
     }
 
-    fn blames_saver(&self) -> bool {
+    fn blames_save_ready_state(&self) -> bool {
         self.is_unsaved()
             && self
                 .line()
-                .is_some_and(|code| code.function == sources::SAVER)
+                .is_some_and(|code| code.function == sources::SAVE_READY_STATE)
     }
 
     /// Returns the likely faulty source line. Runs with the same kind and line have the same bug.
@@ -168,63 +176,66 @@ impl BrokenRule {
     /// Refines the source locations using `files`, a list of `(name, contents)` pairs.
     pub fn resolve_locations(&mut self, files: &[(String, String)]) {
         for moment in &mut self.moments {
-            sources::complete(moment.code.as_mut(), files);
+            sources::complete_location(moment.code.as_mut(), files);
         }
         // In TinyKV, the store is responsible for persisting before it sends the response.
         if self.is_unsaved()
-            && let Some(saver) = sources::saver(files)
-            && let Some(answer) = self.moments.last_mut()
+            && let Some(saver) = sources::find_save_ready_state(files)
+            && let Some(response) = self.moments.last_mut()
         {
-            answer.code = Some(saver);
+            response.code = Some(saver);
             self.blamed = u32::try_from(self.moments.len() - 1).ok();
             return;
         }
         let blamed = self.blamed.and_then(|nth| usize::try_from(nth).ok());
         let moment = blamed.and_then(|nth| self.moments.get_mut(nth));
-        let (What::Servers(broken, _), Some(moment)) = (&self.what, moment) else {
+        let (ViolationKind::Servers(anomaly, _), Some(moment)) = (&self.kind, moment) else {
             return;
         };
         if !self.call.is_empty() {
-            sources::maker(&mut moment.code, &self.call, files);
+            sources::move_to_request_builder(&mut moment.code, &self.call, files);
         }
         let is_not_restored = matches!(
-            broken,
-            Broken::TermNotRestored { .. } | Broken::VoteNotRestored { .. }
+            anomaly,
+            Anomaly::TermNotRestored { .. } | Anomaly::VoteNotRestored { .. }
         );
         if is_not_restored || moment.event == Event::Restarts {
-            moment.code = sources::restorer(files).or(moment.code.take());
+            moment.code = sources::find_new_raft(files).or(moment.code.take());
             return;
         }
         let Some(code) = &mut moment.code else {
             return;
         };
-        match (broken, &moment.event) {
-            (Broken::LeadsWithoutVotes { .. }, _) => {
-                sources::decision(code, files);
-                sources::count_of_votes(code, files);
+        match (anomaly, &moment.event) {
+            (Anomaly::LeadsWithoutVotes { .. }, _) => {
+                sources::move_to_deciding_caller(code, files);
+                sources::move_to_vote_check(code, files);
             }
-            (Broken::VotedForOlderLog { .. } | Broken::VotedTwice { .. }, Event::Votes { .. })
-            | (Broken::LeadsWithoutRegion { .. }, _)
-            | (_, Event::Commits { .. }) => sources::decision(code, files),
-            (Broken::VotedTwice { .. }, _) => {
-                sources::caller_of_setter(code, files);
-                sources::condition_of(code, files);
+            (
+                Anomaly::VotedForOlderLog { .. } | Anomaly::VotedTwice { .. },
+                Event::Votes { .. },
+            )
+            | (Anomaly::LeadsWithoutRegion { .. }, _)
+            | (_, Event::Commits { .. }) => sources::move_to_deciding_caller(code, files),
+            (Anomaly::VotedTwice { .. }, _) => {
+                sources::move_to_setter_caller(code, files);
+                sources::move_to_guard(code, files);
             }
-            (Broken::TermFell { .. } | Broken::CommitFell { .. }, _) => {
-                sources::origin_of_value(code, files);
+            (Anomaly::TermDecreased { .. } | Anomaly::CommitDecreased { .. }, _) => {
+                sources::move_to_value_origin(code, files);
             }
-            (Broken::Store(violation), _) if !violation.function().is_empty() => {}
-            (Broken::SentNewerEntry { .. }, _) => sources::shared_entries(code, files),
-            (Broken::AppliedAfterSnapshot { .. } | Broken::AppliedBeforeSnapshot { .. }, _) => {
-                sources::second_sender(code, files);
+            (Anomaly::Store(violation), _) if !violation.suspect_function().is_empty() => {}
+            (Anomaly::SentNewerEntry { .. }, _) => sources::move_to_uncopied_slice(code, files),
+            (Anomaly::AppliedAfterSnapshot { .. } | Anomaly::AppliedBeforeSnapshot { .. }, _) => {
+                sources::move_to_apply_sender(code, files);
             }
-            _ => sources::caller_of_setter(code, files),
+            _ => sources::move_to_setter_caller(code, files),
         }
     }
 }
 
 /// Formats the name of a server, or of a peer's store.
-pub(super) fn name(server: u32) -> String {
+pub(super) fn server_name(server: u32) -> String {
     format!("S{}", store_of(server))
 }
 
@@ -260,10 +271,12 @@ pub(super) enum Event {
     ClearsVote {
         by: Option<Cause>,
     },
-    ForgotVote {
+    #[serde(rename = "ForgotVote")]
+    LostVote {
         term: u64,
     },
-    SaysYes {
+    #[serde(rename = "SaysYes")]
+    Acknowledges {
         to: u32,
     },
     Leads {
@@ -284,7 +297,8 @@ pub(super) enum Event {
         term: Option<u64>,
     },
     /// A leader updates a follower's match index.
-    Believes {
+    #[serde(rename = "Believes")]
+    SetsMatchIndex {
         of: u32,
         index: u64,
     },
@@ -299,7 +313,8 @@ pub(super) enum Event {
     HasOwnTerm {
         term: u64,
     },
-    ComesBack {
+    #[serde(rename = "ComesBack")]
+    Rejoins {
         term: u64,
     },
     Restarts,
@@ -327,10 +342,12 @@ pub(super) enum Event {
     Commits {
         index: u64,
     },
-    CommitFalls {
+    #[serde(rename = "CommitFalls")]
+    LowersCommit {
         to: u64,
     },
-    AppliedFalls {
+    #[serde(rename = "AppliedFalls")]
+    LowersApplied {
         to: u64,
     },
     Applies {
@@ -369,28 +386,32 @@ impl Moment {
 
 /// A stall that may explain a test failure without a violation.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Standstill {
+pub struct Stall {
     /// When the stall began, in virtual microseconds since the start of the run.
     pub since_us: u64,
     /// The events leading up to the stall, in chronological order. May be empty.
     pub moments: Vec<Moment>,
-    pub(super) still: Still,
+    #[serde(rename = "still")]
+    pub(super) kind: StallKind,
     pub(super) code: Option<Code>,
 }
 
 /// The kind of stall.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) enum Still {
+pub(super) enum StallKind {
     /// There is no leader, and no server that can reach a majority is campaigning.
-    NobodyAsks,
+    #[serde(rename = "NobodyAsks")]
+    NoCandidate,
     /// One server campaigns repeatedly, and the servers that reject it never campaign.
-    VotersNeverAsk {
+    #[serde(rename = "VotersNeverAsk")]
+    VotersNeverCampaign {
         candidate: u32,
         times: u64,
         voters: Vec<u32>,
     },
     /// Servers campaign, but none wins a majority.
-    NobodyWins { by: Vec<u32>, terms: u64 },
+    #[serde(rename = "NobodyWins")]
+    NoWinner { by: Vec<u32>, terms: u64 },
     /// Leadership keeps changing.
     LeadersChange { count: u64 },
     /// Followers keep rejecting the same entries.
@@ -401,7 +422,8 @@ pub(super) enum Still {
         times: u64,
     },
     /// The leader receives no responses.
-    LeaderUnheard { leader: u32 },
+    #[serde(rename = "LeaderUnheard")]
+    NoResponses { leader: u32 },
     /// Followers accept the entries, but the leader does not commit them.
     NothingCommitted {
         leader: u32,
@@ -425,48 +447,49 @@ pub(super) enum Still {
     /// A candidate needs the vote of a peer that has left the region.
     NeedsRemoved { candidate: u32, removed: u32 },
     /// A candidate wins a majority but never sends a message as leader.
-    WinsInVain { candidate: u32, term: u64 },
+    #[serde(rename = "WinsInVain")]
+    WinnerInactive { candidate: u32, term: u64 },
     /// Too many TinyKV followers lack the next entry.
     Lagging(Lagging),
 }
 
-impl Standstill {
+impl Stall {
     /// Creates a stall for a blocked store worker.
-    pub(super) fn of_worker(us: u64, still: &WaitingWorker<'_>) -> Self {
+    pub(super) fn from_blocked_worker(us: u64, worker: &WaitingWorker<'_>) -> Self {
         Self {
-            since_us: us.saturating_sub(still.since),
+            since_us: us.saturating_sub(worker.since),
             moments: Vec::new(),
-            still: Still::WorkerWaits {
-                store: still.store,
-                state: still.state.to_owned(),
-                calls: still.calls.to_owned(),
+            kind: StallKind::WorkerWaits {
+                store: worker.store,
+                state: worker.state.to_owned(),
+                calls: worker.calls.to_owned(),
             },
-            code: still.causes.place(),
+            code: worker.causes.location(),
         }
     }
 
     /// Whether this stall is impossible in a correct implementation, regardless of message delays.
     #[must_use]
     pub const fn is_certain(&self) -> bool {
-        matches!(self.still, Still::WorkerWaits { .. })
+        matches!(self.kind, StallKind::WorkerWaits { .. })
     }
 
     /// Describes this occurrence, such as leader S2 not committing any entries.
     #[must_use]
     pub fn title(&self) -> Message {
-        self.still.title()
+        self.kind.title()
     }
 
     /// Returns a summary that is the same for every run with this bug.
     #[must_use]
     pub fn kind(&self) -> Message {
-        Message::new(self.still.kind())
+        Message::new(self.kind.summary_key())
     }
 
     /// Describes the servers involved and the values that repeat.
     #[must_use]
     pub fn detail(&self) -> Message {
-        self.still.detail()
+        self.kind.detail()
     }
 
     /// Returns the source location associated with the stall, if known.
@@ -482,12 +505,12 @@ impl Standstill {
             Event::Refuses { .. } => moment.code.as_ref(),
             _ => None,
         });
-        sources::complete(self.code.as_mut(), files);
+        sources::complete_location(self.code.as_mut(), files);
         if let Some(handler) = refusal {
-            sources::maker(&mut self.code, &handler.function, files);
+            sources::move_to_request_builder(&mut self.code, &handler.function, files);
         }
         for moment in &mut self.moments {
-            sources::complete(moment.code.as_mut(), files);
+            sources::complete_location(moment.code.as_mut(), files);
         }
     }
 }

@@ -7,10 +7,10 @@ use crate::describe::message;
 use crate::finding::Grade;
 use crate::report::{Proof, Report, Section, Verdict};
 
-use super::outcome::{BrokenRule, Moment, Outcome, Standstill};
+use super::outcome::{Moment, Outcome, Stall, TraceViolation};
 
 /// Formats a source location, such as "raft.go:187 RequestVote".
-fn place(code: &Code) -> String {
+fn format_location(code: &Code) -> String {
     match (code.line, code.function.as_str()) {
         (0, function) => function.to_owned(),
         (line, "") => format!("{}:{line}", code.file),
@@ -18,58 +18,66 @@ fn place(code: &Code) -> String {
     }
 }
 
-fn step(moment: &Moment) -> Message {
+fn format_step(moment: &Moment) -> Message {
     let seconds = format!("{}.{:03}", moment.us / 1_000_000, moment.us / 1_000 % 1_000);
     let event = moment.title();
     match &moment.code {
-        Some(code) => message!("report-step-at", seconds, event, place = place(code)),
+        Some(code) => message!(
+            "report-step-at",
+            seconds,
+            event,
+            place = format_location(code)
+        ),
         None => message!("report-step", seconds, event),
     }
 }
 
-fn section(title: &'static str, lines: Vec<Message>) -> Option<Section> {
+fn non_empty_section(title: &'static str, lines: Vec<Message>) -> Option<Section> {
     let title = Message::new(title);
     (!lines.is_empty()).then_some(Section { title, lines })
 }
 
-fn proof(broken: &BrokenRule) -> Proof {
+fn build_proof(violation: &TraceViolation) -> Proof {
     Proof {
-        what: broken.title(),
-        invariant: broken.rule,
+        what: violation.title(),
+        invariant: violation.rule,
         quotes: Vec::new(),
-        cause: broken.advice(),
+        cause: violation.advice(),
         demos: Vec::new(),
     }
 }
 
-fn stall(still: &Standstill) -> Vec<Message> {
-    let steps = still.moments.iter().map(step);
-    [still.title(), still.detail()]
+fn describe_stall(stall: &Stall) -> Vec<Message> {
+    let steps = stall.moments.iter().map(format_step);
+    [stall.title(), stall.detail()]
         .into_iter()
         .chain(steps)
         .collect()
 }
 
-/// Builds the `check-log` report for a trace. `facts` describes the size of the log, and `unbroken`
+/// Builds the `check-log` report for a trace. `facts` describes the size of the log, and `fallback`
 /// is the verdict to use if there is no violation.
 pub(crate) fn report(
     outcome: &Outcome,
     files: Vec<String>,
     facts: Vec<Message>,
-    unbroken: (Verdict, Message),
+    fallback: (Verdict, Message),
 ) -> Report {
     let broken = outcome.broken.as_ref();
-    let still = outcome.standstill.as_ref().filter(|_| broken.is_none());
+    let stall = outcome.standstill.as_ref().filter(|_| broken.is_none());
     let steps = broken.map(|broken| &broken.moments);
-    let steps = steps.into_iter().flatten().map(step);
-    let still = still.map(stall);
+    let steps = steps.into_iter().flatten().map(format_step);
+    let stall = stall.map(describe_stall);
     let (verdict, headline) = match broken {
-        Some(_) => (Verdict::Broken(Grade::Broken), message!("report-violation")),
-        None => unbroken,
+        Some(_) => (
+            Verdict::Violation(Grade::Definite),
+            message!("report-violation"),
+        ),
+        None => fallback,
     };
     let sections = [
-        section("report-steps", steps.collect()),
-        section("report-stall", still.unwrap_or_default()),
+        non_empty_section("report-steps", steps.collect()),
+        non_empty_section("report-stall", stall.unwrap_or_default()),
     ];
     Report {
         verdict,
@@ -77,7 +85,7 @@ pub(crate) fn report(
         kit: None,
         files,
         facts,
-        proof: broken.map(proof),
+        proof: broken.map(build_proof),
         run: None,
         reason: None,
         sections: sections.into_iter().flatten().collect(),

@@ -5,7 +5,7 @@ use trace::{Call, Code};
 /// A client request and its response, if any.
 #[derive(Debug, Clone)]
 pub(super) struct ClientRequest {
-    pub(super) ask: u64,
+    pub(super) id: u64,
     pub(super) client: u32,
     pub(super) call: Call,
     pub(super) key: Box<[u8]>,
@@ -15,8 +15,8 @@ pub(super) struct ClientRequest {
     /// by the labs since 2025.
     pub(super) version: Option<u64>,
     pub(super) outcome: Outcome,
-    pub(super) asked: Instant,
-    pub(super) answered: Option<Instant>,
+    pub(super) invoked: Instant,
+    pub(super) completed: Option<Instant>,
     /// The source location in the test.
     pub(super) code: Option<Code>,
 }
@@ -35,17 +35,18 @@ pub(super) enum Outcome {
     Unknown,
     Done,
     /// The request was rejected because of a version mismatch.
-    Refused,
+    Rejected,
 }
 
 impl ClientRequest {
     /// Whether this request completed before `other` was invoked.
     pub(super) fn is_before(&self, other: &Self) -> bool {
-        self.answered.is_some_and(|answered| answered < other.asked)
+        self.completed
+            .is_some_and(|completed| completed < other.invoked)
     }
 
     /// Whether this request may have modified the key.
     pub(super) fn can_write(&self) -> bool {
-        !self.call.is_read() && self.outcome != Outcome::Refused
+        !self.call.is_read() && self.outcome != Outcome::Rejected
     }
 }

@@ -3,20 +3,20 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use linearizability::{Action, Budget, History, Operation, Verdict, check};
-use trace::{Answer, Ask, Call, Line, StateLine, Text};
+use trace::{Call, Completion, Invocation, Line, StateLine, Text};
 
 use super::answers;
-use super::cluster::SERVERS_MAX;
-use super::outcome::BrokenRule;
+use super::cluster::MAX_SERVERS;
+use super::outcome::TraceViolation;
 use super::request::{ClientRequest, Instant, Outcome};
 
 /// Limits on the number and total size of checked requests. Later requests are ignored.
-const REQUESTS_MAX: usize = 50_000;
-const BYTES_MAX: usize = 32 << 20;
+const MAX_REQUESTS: usize = 50_000;
+const MAX_BYTES: usize = 32 << 20;
 /// Keeps a check under one second, even in a browser. Most checks need about 1% of these steps.
 const BUDGET: Budget = Budget {
     steps: 10_000_000,
-    remembered: 1 << 17,
+    cache_size: 1 << 17,
 };
 
 /// The requests of all clients of a test.
@@ -36,20 +36,20 @@ pub(super) struct Requests {
     starting: BTreeMap<u32, u64>,
     size: usize,
     /// Servers that have started empty since the last time a server started with state.
-    blank: BTreeSet<u32>,
+    empty_servers: BTreeSet<u32>,
 }
 
 impl Requests {
     /// Processes an event at time `us`, in microseconds.
-    pub(super) fn take(&mut self, us: u64, line: &Line<'_>) {
+    pub(super) fn record(&mut self, us: u64, line: &Line<'_>) {
         self.lines += 1;
         let now = Instant {
             line: self.lines,
             us,
         };
         match line {
-            Line::Ask(ask) => self.ask(now, ask),
-            Line::Answer(answer) => self.answer(now, answer),
+            Line::Invocation(invocation) => self.on_invocation(now, invocation),
+            Line::Completion(completion) => self.on_completion(now, completion),
             Line::Start {
                 server,
                 incarnation,
@@ -59,107 +59,109 @@ impl Requests {
                 self.starting.insert(*server, *incarnation);
                 self.size = usize::try_from(*size).unwrap_or(usize::MAX);
             }
-            Line::State(state) => self.state(state),
+            Line::State(state) => self.on_state(state),
             _ => {}
         }
     }
 
     /// Drops completed requests if all servers start empty, which indicates a new cluster. Pending
     /// requests are kept, because the same cluster may simply have had no state yet.
-    fn state(&mut self, state: &StateLine<'_>) {
+    fn on_state(&mut self, state: &StateLine<'_>) {
         if self.starting.get(&state.server) != Some(&state.incarnation) {
             return;
         }
         self.starting.remove(&state.server);
         if state.term > 0 || state.last > Some(0) {
-            self.blank.clear();
+            self.empty_servers.clear();
             return;
         }
-        self.blank.insert(state.server);
-        if self.blank.len() >= self.size {
-            self.blank.clear();
-            self.all.retain(|request| request.answered.is_none());
+        self.empty_servers.insert(state.server);
+        if self.empty_servers.len() >= self.size {
+            self.empty_servers.clear();
+            self.all.retain(|request| request.completed.is_none());
         }
     }
 
-    fn ask(&mut self, now: Instant, ask: &Ask<'_>) {
-        let is_old = self.all.last().is_some_and(|last| last.ask >= ask.ask);
+    fn on_invocation(&mut self, now: Instant, invocation: &Invocation<'_>) {
+        let is_old = self.all.last().is_some_and(|last| last.id >= invocation.id);
         if is_old || !self.has_room() {
             return;
         }
-        let text = self.text(ask.key, ask.text);
-        self.bytes += ask.key.len();
+        let text = self.decode_value(invocation.key, invocation.text);
+        self.bytes += invocation.key.len();
         self.all.push(ClientRequest {
-            ask: ask.ask,
-            client: ask.client,
-            call: ask.call,
-            key: ask.key.into(),
+            id: invocation.id,
+            client: invocation.client,
+            call: invocation.call,
+            key: invocation.key.into(),
             text,
-            version: ask.version,
+            version: invocation.version,
             outcome: Outcome::Unknown,
-            asked: now,
-            answered: None,
-            code: ask.causes.place(),
+            invoked: now,
+            completed: None,
+            code: invocation.causes.location(),
         });
     }
 
-    fn answer(&mut self, now: Instant, answer: &Answer<'_>) {
-        let nth = self.place(answer.ask).filter(|_| self.has_room());
+    fn on_completion(&mut self, now: Instant, completion: &Completion<'_>) {
+        let nth = self.index_of(completion.id).filter(|_| self.has_room());
         let Some(nth) = nth else {
             return;
         };
         let request = &mut self.all[nth];
-        let has_versions = request.version.or(answer.version).is_some();
-        request.outcome = match (request.call, answer.error) {
+        let has_versions = request.version.or(completion.version).is_some();
+        request.outcome = match (request.call, completion.error) {
             (_, "OK") | (Call::Get, "ErrNoKey") => Outcome::Done,
             (_, "") if !has_versions => Outcome::Done,
-            (Call::Put, "ErrVersion" | "ErrNoKey") if request.version.is_some() => Outcome::Refused,
+            (Call::Put, "ErrVersion" | "ErrNoKey") if request.version.is_some() => {
+                Outcome::Rejected
+            }
             _ => Outcome::Unknown,
         };
         if request.outcome != Outcome::Unknown {
-            request.answered = Some(now);
+            request.completed = Some(now);
         }
-        if request.call == Call::Get && answer.error == "ErrNoKey" {
+        if request.call == Call::Get && completion.error == "ErrNoKey" {
             request.version = Some(0);
         } else if request.call == Call::Get {
-            request.version = answer.version;
+            request.version = completion.version;
             let key = request.key.clone();
-            self.all[nth].text = self.text(&key, answer.text);
+            self.all[nth].text = self.decode_value(&key, completion.text);
         }
     }
 
     /// Whether more requests can be recorded. Once full, the history stays full, because later
     /// responses may depend on dropped requests.
     fn has_room(&mut self) -> bool {
-        self.is_full |= self.all.len() >= REQUESTS_MAX || self.bytes > BYTES_MAX;
+        self.is_full |= self.all.len() >= MAX_REQUESTS || self.bytes > MAX_BYTES;
         !self.is_full
     }
 
-    /// Returns the index of the request with ID `ask`.
-    fn place(&self, ask: u64) -> Option<usize> {
-        let found = self.all.binary_search_by_key(&ask, |request| request.ask);
+    /// Returns the index of the request with this ID.
+    fn index_of(&self, id: u64) -> Option<usize> {
+        let found = self.all.binary_search_by_key(&id, |request| request.id);
         found.ok()
     }
 
     /// Reconstructs a value, which may share a prefix with that of an earlier request.
-    fn text(&mut self, key: &[u8], text: Text<'_>) -> Vec<u8> {
-        let whole = match text {
+    fn decode_value(&mut self, key: &[u8], text: Text<'_>) -> Vec<u8> {
+        let value = match text {
             Text::Absent => Some(Vec::new()),
             Text::Unknown => None,
-            Text::Told { after, rest } => {
-                let begin = after.map_or(Some(&[][..]), |(ask, length)| {
-                    let text = &self.all[self.place(ask)?].text;
+            Text::Known { after, rest } => {
+                let prefix = after.map_or(Some(&[][..]), |(id, length)| {
+                    let text = &self.all[self.index_of(id)?].text;
                     text.get(..usize::try_from(length).ok()?)
                 });
-                begin.map(|begin| [begin, rest].concat())
+                prefix.map(|prefix| [prefix, rest].concat())
             }
         };
-        if whole.is_none() {
+        if value.is_none() {
             self.unknown.insert(key.into());
         }
-        let whole = whole.unwrap_or_default();
-        self.bytes += whole.len();
-        whole
+        let value = value.unwrap_or_default();
+        self.bytes += value.len();
+        value
     }
 
     /// Whether the last [`Self::check_linearizability`] left some requests unchecked.
@@ -169,49 +171,51 @@ impl Requests {
 
     /// Returns the first linearizability violation, or `None` if there is none or the check is
     /// inconclusive.
-    pub(super) fn check_linearizability(&mut self) -> Option<BrokenRule> {
+    pub(super) fn check_linearizability(&mut self) -> Option<TraceViolation> {
         self.is_undecided = true;
-        let judged = self.all.iter().filter(|request| {
+        let checked = self.all.iter().filter(|request| {
             let is_read = !request.call.is_read() || request.outcome == Outcome::Done;
             is_read && !self.unknown.contains(&request.key)
         });
-        let judged: Vec<&ClientRequest> = judged.collect();
-        let has_versions = judged.iter().any(|request| request.version.is_some());
-        let history = History::new(operations(&judged)).ok()?;
+        let checked: Vec<&ClientRequest> = checked.collect();
+        let has_versions = checked.iter().any(|request| request.version.is_some());
+        let history = History::new(to_operations(&checked)).ok()?;
         // In labs without versions, reading a missing key returns an empty string.
         let report = check(&history.with_absent_as_empty(!has_versions), BUDGET);
         self.is_undecided = matches!(report.verdict, Verdict::Unknown { .. });
         let Verdict::NotLinearizable { key, blocked, .. } = report.verdict else {
             return None;
         };
-        let wrong = judged[blocked];
-        let others = judged
+        let wrong = checked[blocked];
+        let others = checked
             .into_iter()
-            .filter(|other| *other.key == *key && other.ask != wrong.ask);
+            .filter(|other| *other.key == *key && other.id != wrong.id);
         Some(answers::explain(wrong, &others.collect::<Vec<_>>()))
     }
 }
 
 fn is_checked(server: u32) -> bool {
-    usize::try_from(server).is_ok_and(|id| id < SERVERS_MAX)
+    usize::try_from(server).is_ok_and(|id| id < MAX_SERVERS)
 }
 
 /// Encodes a value with its version. An unobserved value has empty text, which makes all puts that
 /// could have written it equivalent.
-fn versioned(version: u64, text: &[u8]) -> Vec<u8> {
+fn encode_versioned(version: u64, text: &[u8]) -> Vec<u8> {
     [&version.to_be_bytes(), text].concat()
 }
 
-fn operations(requests: &[&ClientRequest]) -> Vec<Operation> {
+fn to_operations(requests: &[&ClientRequest]) -> Vec<Operation> {
     // The value of each key at each version, where known.
     let mut texts: BTreeMap<(&[u8], u64), &[u8]> = BTreeMap::new();
-    let done = requests.iter().filter(|one| one.outcome == Outcome::Done);
-    for request in done.clone().filter(|one| one.call == Call::Put) {
+    let done = requests
+        .iter()
+        .filter(|request| request.outcome == Outcome::Done);
+    for request in done.clone().filter(|request| request.call == Call::Put) {
         if let Some(version) = request.version {
             texts.insert((&request.key, version.saturating_add(1)), &request.text);
         }
     }
-    for request in done.filter(|one| one.call == Call::Get) {
+    for request in done.filter(|request| request.call == Call::Get) {
         if let Some(version) = request.version {
             texts.insert((&request.key, version), &request.text);
         }
@@ -219,7 +223,7 @@ fn operations(requests: &[&ClientRequest]) -> Vec<Operation> {
     let at = |key: &[u8], version: u64| {
         (version > 0).then(|| {
             let text = texts.get(&(key, version)).copied();
-            versioned(version, text.unwrap_or_default())
+            encode_versioned(version, text.unwrap_or_default())
         })
     };
     let action = |request: &ClientRequest| {
@@ -228,14 +232,14 @@ fn operations(requests: &[&ClientRequest]) -> Vec<Operation> {
             (Call::Get, None) | (Call::Scan, _) => Action::Get { value: Some(value) },
             (Call::Get, Some(0)) => Action::Get { value: None },
             (Call::Get, Some(version)) => Action::Get {
-                value: Some(versioned(version, &value)),
+                value: Some(encode_versioned(version, &value)),
             },
             (Call::Put, Some(version)) => {
                 let next = version.saturating_add(1);
                 let is_known = texts.contains_key(&(&*request.key, next));
                 Action::CompareAndSet {
                     expected: at(&request.key, version),
-                    value: versioned(next, if is_known { &value } else { &[] }),
+                    value: encode_versioned(next, if is_known { &value } else { &[] }),
                     ok: request.outcome == Outcome::Done,
                 }
             }
@@ -249,8 +253,8 @@ fn operations(requests: &[&ClientRequest]) -> Vec<Operation> {
         client: nth as u64,
         key: request.key.to_vec(),
         action: action(request),
-        invoked: request.asked.line,
-        returned: request.answered.map(|answered| answered.line),
+        invoked: request.invoked.line,
+        returned: request.completed.map(|completed| completed.line),
     };
     requests.iter().enumerate().map(operation).collect()
 }

@@ -5,10 +5,10 @@ use std::ops::Deref;
 
 use trace::{Disk, ServerState};
 
-use crate::finding::Broken;
+use crate::finding::Anomaly;
 
 /// Maximum number of terms for which voters are kept.
-const VOTED_TERMS_MAX: usize = 8;
+const MAX_VOTED_TERMS: usize = 8;
 
 /// A reported state, with its log prepared for comparisons.
 #[derive(Debug, Clone)]
@@ -30,22 +30,22 @@ impl Deref for Observation {
 }
 
 impl Observation {
-    pub(super) fn of(state: &ServerState, step: u32, us: u64) -> Self {
+    pub(super) fn new(state: &ServerState, step: u32, us: u64) -> Self {
         let mut state = state.clone();
         let terms = &mut state.log.terms;
         // Add a sentinel before entry 1 so that the entry can be compared.
-        let is_from_begin = terms.first().is_none_or(|(index, _)| *index == 1);
-        if is_from_begin
+        let starts_at_one = terms.first().is_none_or(|(index, _)| *index == 1);
+        if starts_at_one
             && state
                 .last
                 .is_some_and(|last| (last > 0) != terms.is_empty())
         {
             terms.insert(0, (0, 0));
         }
-        let falls = terms.windows(2).any(|pair| pair[1].1 < pair[0].1);
-        state.log.check();
+        let is_unordered = terms.windows(2).any(|pair| pair[1].1 < pair[0].1);
+        state.log.clear_if_invalid();
         Self {
-            unordered_last: state.last.filter(|_| falls),
+            unordered_last: state.last.filter(|_| is_unordered),
             state,
             step,
             us,
@@ -72,10 +72,10 @@ impl Observation {
 
     /// Whether the commit index decreased by exactly the number of compacted entries, which means
     /// that it is relative to the snapshot.
-    pub(super) fn fell_with_snapshot(&self, old: &Self) -> bool {
+    pub(super) fn commit_decreased_by_snapshot(&self, old: &Self) -> bool {
         let removed = self.snapshot().saturating_sub(old.snapshot());
-        let fell = old.commit.zip(self.commit);
-        removed > 0 && fell.is_some_and(|(old, new)| old.checked_sub(new) == Some(removed))
+        let commits = old.commit.zip(self.commit);
+        removed > 0 && commits.is_some_and(|(old, new)| old.checked_sub(new) == Some(removed))
     }
 
     /// Whether the log has an entry with this index and term, or the snapshot covers the index.
@@ -105,7 +105,7 @@ impl Promises {
     }
 
     /// Clears the promises that the state `now` satisfies. `voted` is its decoded vote.
-    pub(super) fn settle(&mut self, now: &Observation, voted: Option<usize>) {
+    pub(super) fn clear_satisfied(&mut self, now: &Observation, voted: Option<usize>) {
         self.term.take_if(|(term, _)| now.term >= *term);
         self.vote.take_if(|(term, to, _)| {
             now.term > *term || now.term == *term && (voted == Some(*to) || now.vote.is_none())
@@ -117,7 +117,7 @@ impl Promises {
 
 /// A follower's successful response to a request from an earlier term.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct LateAnswer {
+pub(super) struct StaleResponse {
     pub(super) from: usize,
     /// The term of the request.
     pub(super) of: u64,
@@ -133,7 +133,7 @@ pub(super) struct Service {
     pub(super) last: Option<u64>,
     /// The last index of a newly delivered snapshot. In the 2021 labs, the service may reject the
     /// snapshot and continue with the next entry.
-    pub(super) jump: Option<u64>,
+    pub(super) delivered_snapshot: Option<u64>,
     /// The step of the last delivery.
     pub(super) step: u32,
     /// The highest snapshot index that the service may have.
@@ -141,7 +141,7 @@ pub(super) struct Service {
     /// The highest snapshot index received or created in this incarnation.
     pub(super) newest_snapshot: u64,
     /// The server's own snapshot index when it applied the last entry.
-    pub(super) snapshot_then: u64,
+    pub(super) snapshot_at_apply: u64,
     /// Whether this incarnation started with a nonzero applied index. If so, the service may have
     /// retained its state.
     pub(super) is_restored: bool,
@@ -150,7 +150,7 @@ pub(super) struct Service {
     pub(super) has_unknown: bool,
     /// A snapshot and an entry that were delivered out of order, with their steps. Some services
     /// reject such a snapshot, so this is only reported if the tester confirms it.
-    pub(super) overtaken: Option<(Broken, (u32, u32))>,
+    pub(super) reordered: Option<(Anomaly, (u32, u32))>,
 }
 
 /// One server of a group, across all its incarnations.
@@ -164,7 +164,7 @@ pub(super) struct Server {
     /// Whether the current incarnation has reported a state.
     pub(super) has_reported: bool,
     /// Whether this incarnation started without members, like a new TinyKV peer.
-    pub(super) began_outside: bool,
+    pub(super) is_uninitialized: bool,
     /// Whether the peer has persisted its removal from the region.
     pub(super) is_removed: bool,
     /// Requests that the server is currently handling.
@@ -174,9 +174,9 @@ pub(super) struct Server {
     /// The term in which its messages show it to be leader.
     pub(super) leads: Option<u64>,
     /// The latest term in which any incarnation was leader, or 0 if none.
-    pub(super) newest_led: u64,
+    pub(super) last_led_term: u64,
     /// Whether an append truncated the log below the commit index, and it is still too short.
-    pub(super) has_cut_committed: bool,
+    pub(super) has_lost_committed: bool,
     /// The function that handled the latest snapshot from a leader, or empty if there was none.
     pub(super) snapshot_handler: Box<str>,
     /// The previous term, if the server was leader in it and did not step down on the term change.
@@ -187,27 +187,27 @@ pub(super) struct Server {
     /// Whether the vote was set outside a request handler.
     pub(super) chose_vote: bool,
     /// The smallest group size seen in the current term, or `None` if membership is not reported.
-    pub(super) fewest_members: Option<usize>,
+    pub(super) min_members: Option<usize>,
     /// The most up-to-date last `(term, index)` seen in the current term.
     pub(super) log_end: Option<(u64, u64)>,
     /// Bitmask of possible voters for each recent term. A voter can enter a newer term without
     /// clearing its vote before this server becomes leader of the earlier term.
     voters: BTreeMap<u64, u64>,
     /// A term, and a bitmask of the candidates whose vote requests arrived in it.
-    pub(super) asked_by: (u64, u64),
+    pub(super) requested_by: (u64, u64),
     /// The step of the latest vote response.
-    pub(super) vote_answer: u32,
+    pub(super) vote_response: u32,
     /// Stale responses received in this term from followers that have not accepted a newer request.
-    pub(super) late_answers: Vec<LateAnswer>,
+    pub(super) stale_responses: Vec<StaleResponse>,
     /// Whether the log has been seen to change during a request, so states are reported promptly.
     pub(super) is_prompt: bool,
     pub(super) promises: Promises,
     /// The last persisted state, or `None` if the trace has not reported one.
     pub(super) disk: Option<Disk>,
     /// Promises that the current incarnation has not yet been seen to satisfy.
-    pub(super) owed: Promises,
+    pub(super) unverified: Promises,
     /// The term and step of entries sent while the server did not appear to be leader.
-    pub(super) pretends: Option<(u64, u32)>,
+    pub(super) suspect_send: Option<(u64, u32)>,
     /// The index and step of an entry applied while it did not appear to be committed.
     pub(super) early: Option<(u64, u32)>,
     pub(super) service: Service,
@@ -215,10 +215,10 @@ pub(super) struct Server {
 
 impl Server {
     /// Whether `incarnation` is current and running. Starts it if its start was not traced.
-    pub(super) fn accepts(&mut self, incarnation: u64) -> bool {
+    pub(super) fn sync_incarnation(&mut self, incarnation: u64) -> bool {
         if incarnation > self.incarnation {
             self.start(incarnation);
-            (self.promises, self.owed) = (Promises::default(), Promises::default());
+            (self.promises, self.unverified) = (Promises::default(), Promises::default());
         }
         incarnation == self.incarnation && self.is_up
     }
@@ -241,10 +241,10 @@ impl Server {
             state: old.state,
             disk: old.disk,
             is_prompt: old.is_prompt,
-            newest_led: old.newest_led,
+            last_led_term: old.last_led_term,
             // Some implementations persist their role and remain leader after a restart.
             voters: old.voters,
-            owed: Promises {
+            unverified: Promises {
                 is_vote_saved,
                 saved_term: saved.map_or(0, |(term, _)| term),
                 ..promises.clone()
@@ -259,14 +259,14 @@ impl Server {
     }
 
     /// Returns the state of the current incarnation.
-    pub(super) fn now(&self) -> Option<&Observation> {
+    pub(super) fn current(&self) -> Option<&Observation> {
         self.state.as_ref().filter(|_| self.has_reported)
     }
 
     /// Records that `voter` may have voted for this server.
     pub(super) fn add_voter(&mut self, term: u64, voter: usize) {
         *self.voters.entry(term).or_default() |= 1 << voter;
-        if self.voters.len() > VOTED_TERMS_MAX {
+        if self.voters.len() > MAX_VOTED_TERMS {
             self.voters.pop_first();
         }
     }
@@ -277,23 +277,23 @@ impl Server {
     }
 
     /// Records a vote request from `candidate`.
-    pub(super) fn add_request(&mut self, term: u64, candidate: usize) {
-        if term > self.asked_by.0 {
-            self.asked_by = (term, 0);
+    pub(super) fn add_vote_request(&mut self, term: u64, candidate: usize) {
+        if term > self.requested_by.0 {
+            self.requested_by = (term, 0);
         }
-        if term == self.asked_by.0 {
-            self.asked_by.1 |= 1 << candidate;
+        if term == self.requested_by.0 {
+            self.requested_by.1 |= 1 << candidate;
         }
     }
 
     /// Records a rejection. If the candidate later appears in the vote field, it is as the leader.
-    pub(super) const fn refuses(&mut self, candidate: usize, term: u64) {
-        if term == self.asked_by.0 {
-            self.asked_by.1 &= !(1 << candidate);
+    pub(super) const fn remove_vote_request(&mut self, candidate: usize, term: u64) {
+        if term == self.requested_by.0 {
+            self.requested_by.1 &= !(1 << candidate);
         }
     }
 
-    pub(super) const fn was_asked_by(&self, candidate: usize, term: u64) -> bool {
-        self.asked_by.0 == term && self.asked_by.1 & 1 << candidate != 0
+    pub(super) const fn has_request_from(&self, candidate: usize, term: u64) -> bool {
+        self.requested_by.0 == term && self.requested_by.1 & 1 << candidate != 0
     }
 }

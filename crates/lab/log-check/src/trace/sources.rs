@@ -3,13 +3,13 @@
 use trace::Code;
 
 /// Fills in the function name for a line, or the line for a function name.
-pub(super) fn complete(code: Option<&mut Code>, files: &[(String, String)]) {
+pub(super) fn complete_location(code: Option<&mut Code>, files: &[(String, String)]) {
     let Some(code) = code else {
         return;
     };
     if code.line == 0 {
         let found = files.iter().find_map(|(file, text)| {
-            let functions = functions(text);
+            let functions = function_declarations(text);
             let mut named = functions.filter(|(_, name)| *name == code.function);
             let (line, _) = named.next()?;
             // Give up if the name is ambiguous.
@@ -19,7 +19,7 @@ pub(super) fn complete(code: Option<&mut Code>, files: &[(String, String)]) {
             (code.file, code.line) = (file, line);
         }
     } else if let Some((_, text)) = files.iter().find(|(file, _)| *file == code.file) {
-        let before = functions(text).take_while(|(line, _)| *line <= code.line);
+        let before = function_declarations(text).take_while(|(line, _)| *line <= code.line);
         if let Some((_, name)) = before.last() {
             name.clone_into(&mut code.function);
         }
@@ -29,12 +29,16 @@ pub(super) fn complete(code: Option<&mut Code>, files: &[(String, String)]) {
 /// Moves from the line that sends a request to the line that builds it. `call` is the RPC method.
 /// If several functions build such requests, picks the one on the sender's call stack. If there is
 /// none, only moves out of trivial send helpers.
-pub(super) fn maker(code: &mut Option<Code>, call: &str, files: &[(String, String)]) {
-    let makers = makers_of(call, files);
+pub(super) fn move_to_request_builder(
+    code: &mut Option<Code>,
+    call: &str,
+    files: &[(String, String)],
+) {
+    let builders = find_request_builders(call, files);
     let is_in =
         |one: &Code, other: &Code| (&one.file, &one.function) == (&other.file, &other.function);
-    if let Some(first) = makers.first()
-        && makers.iter().all(|other| is_in(first, other))
+    if let Some(first) = builders.first()
+        && builders.iter().all(|other| is_in(first, other))
     {
         *code = Some(first.clone());
         return;
@@ -42,14 +46,16 @@ pub(super) fn maker(code: &mut Option<Code>, call: &str, files: &[(String, Strin
     let Some(code) = code else {
         return;
     };
-    let mut stack = std::iter::successors(Some(code.clone()), |place| caller_of(place, files));
-    let made = stack.find_map(|place| {
-        let is_before = |maker: &&Code| is_in(maker, &place) && maker.line <= place.line;
-        makers.iter().rfind(is_before)
+    let mut stack =
+        std::iter::successors(Some(code.clone()), |location| caller_of(location, files));
+    let built = stack.find_map(|location| {
+        let is_before =
+            |builder: &&Code| is_in(builder, &location) && builder.line <= location.line;
+        builders.iter().rfind(is_before)
     });
-    match made {
-        Some(made) => code.clone_from(made),
-        None => caller_of_setter(code, files),
+    match built {
+        Some(built) => code.clone_from(built),
+        None => move_to_setter_caller(code, files),
     }
 }
 
@@ -58,23 +64,23 @@ fn request_type<'a>(line: &'a str, call: &str) -> Option<&'a str> {
     let (before, parameters) = line.split_once(&format!("{call}("))?;
     let is_method = !call.is_empty() && before.starts_with("func ") && before.ends_with(' ');
     let first = parameters.split([',', ')']).next()?;
-    let of = first.rsplit([' ', '*', '.']).next()?;
-    (is_method && !of.is_empty()).then_some(of)
+    let type_name = first.rsplit([' ', '*', '.']).next()?;
+    (is_method && !type_name.is_empty()).then_some(type_name)
 }
 
-fn makes_struct(line: &str, name: &str) -> bool {
+fn builds_struct(line: &str, name: &str) -> bool {
     // Function and type declarations can match the same patterns.
     let is_declaration = line.starts_with("func ") || line.starts_with("type ");
-    let makes = [
+    let builds = [
         format!("{name}{{"),
         format!("{name} {{"),
         format!("new({name})"),
     ];
-    !is_declaration && line.contains(name) && makes.iter().any(|words| has_word(line, words))
+    !is_declaration && line.contains(name) && builds.iter().any(|pattern| has_word(line, pattern))
 }
 
 /// TinyKV uses one struct for all messages, so look for `MsgType: pb.MessageType_MsgAppend,`.
-fn makes_tinykv_message(line: &str, kind: &str) -> bool {
+fn builds_tinykv_message(line: &str, kind: &str) -> bool {
     let value = line
         .split_once("MsgType:")
         .or(line.split_once("MsgType = "));
@@ -84,51 +90,51 @@ fn makes_tinykv_message(line: &str, kind: &str) -> bool {
 }
 
 /// Returns all lines that build a request for the method `call`.
-fn makers_of(call: &str, files: &[(String, String)]) -> Vec<Code> {
-    let own = files.iter().filter(|(name, _)| !name.ends_with("_test.go"));
-    let mut lines = own.clone().flat_map(|(_, text)| text.lines());
+fn find_request_builders(call: &str, files: &[(String, String)]) -> Vec<Code> {
+    let sources = files.iter().filter(|(name, _)| !name.ends_with("_test.go"));
+    let mut lines = sources.clone().flat_map(|(_, text)| text.lines());
     let request = lines.find_map(|line| request_type(line, call));
-    let makes = |line: &str| match request {
-        Some(request) => makes_struct(line, request),
-        None => makes_tinykv_message(line, call),
+    let builds = |line: &str| match request {
+        Some(request) => builds_struct(line, request),
+        None => builds_tinykv_message(line, call),
     };
-    let made = own.flat_map(|(file, text)| {
+    let built = sources.flat_map(|(file, text)| {
         let lines = (1_u32..).zip(text.lines());
-        let lines = lines.map(|(line, text)| (line, without_comment(text)));
-        let lines = lines.filter(|(_, line)| makes(line));
+        let lines = lines.map(|(line, text)| (line, strip_comment(text)));
+        let lines = lines.filter(|(_, line)| builds(line));
         lines.map(move |(line, _)| {
             let mut code = Code {
                 file: file.clone(),
                 line,
                 ..Code::default()
             };
-            complete(Some(&mut code), files);
+            complete_location(Some(&mut code), files);
             code
         })
     });
-    made.collect()
+    built.collect()
 }
 
 /// Moves from the line that builds a request to the line that slices the log without copying. Looks
 /// for a unique match in the same function, unless it copies, and then in all files.
-pub(super) fn shared_entries(code: &mut Code, files: &[(String, String)]) {
-    let body = function_around(code, files);
+pub(super) fn move_to_uncopied_slice(code: &mut Code, files: &[(String, String)]) {
+    let body = enclosing_function(code, files);
     let copies = |text: &str| {
         ["copy(", "Clone(", "...)"]
             .iter()
             .any(|it| text.contains(it))
     };
-    let takes_end = |text: &str| text.trim_end_matches(',').ends_with(":]");
+    let slices_to_end = |text: &str| text.trim_end_matches(',').ends_with(":]");
     if !body.iter().any(|(_, text)| copies(text))
-        && let Some(line) = only_line(&body, takes_end)
+        && let Some(line) = find_unique_line(&body, slices_to_end)
     {
         code.line = line;
         return;
     }
     let is_field = |text: &str| text.starts_with("Entries:") || text.contains("rgs.Entries = ");
     let lines = files.iter().flat_map(|(file, text)| {
-        let lines = (1_u32..).zip(text.lines().map(|line| without_comment(line).trim()));
-        let lines = lines.filter(|(_, text)| is_field(text) && takes_end(text));
+        let lines = (1_u32..).zip(text.lines().map(|line| strip_comment(line).trim()));
+        let lines = lines.filter(|(_, text)| is_field(text) && slices_to_end(text));
         lines.map(move |(line, _)| (file, line))
     });
     if let [(file, line)] = lines.collect::<Vec<_>>()[..] {
@@ -137,45 +143,45 @@ pub(super) fn shared_entries(code: &mut Code, files: &[(String, String)]) {
             line,
             ..Code::default()
         };
-        complete(Some(code), files);
+        complete_location(Some(code), files);
     }
 }
 
 /// Moves from the line that makes a server leader to the preceding check for a granted vote in the
 /// same function, if any.
-pub(super) fn count_of_votes(code: &mut Code, files: &[(String, String)]) {
-    let looks = |text: &str| text.contains("if ") && text.to_lowercase().contains("granted");
-    let body = function_around(code, files);
+pub(super) fn move_to_vote_check(code: &mut Code, files: &[(String, String)]) {
+    let checks_grant = |text: &str| text.contains("if ") && text.to_lowercase().contains("granted");
+    let body = enclosing_function(code, files);
     let mut before = body.iter().filter(|(line, _)| *line <= code.line);
-    if let Some((line, _)) = before.rfind(|(_, text)| looks(text)) {
+    if let Some((line, _)) = before.rfind(|(_, text)| checks_grant(text)) {
         code.line = *line;
     }
 }
 
 /// Moves up the call stack until a condition precedes the statement. A missing check belongs where
 /// the server decides to vote, become leader or commit.
-pub(super) fn decision(code: &mut Code, files: &[(String, String)]) {
-    to_callers(code, files, |body, statement| {
+pub(super) fn move_to_deciding_caller(code: &mut Code, files: &[(String, String)]) {
+    walk_callers_while(code, files, |body, statement| {
         let mut before = body.iter().filter(|(line, _)| *line <= statement);
-        !before.any(|(_, text)| decides(text))
+        !before.any(|(_, text)| has_condition(text))
     });
 }
 
 /// Moves up the call stack while the function has no condition and no other assignment. A setter is
 /// not the cause, and blaming it would merge unrelated bugs.
-pub(super) fn caller_of_setter(code: &mut Code, files: &[(String, String)]) {
-    let assigns = |text: &str| [" = ", "+=", "++"].iter().any(|sign| text.contains(sign));
-    to_callers(code, files, |body, statement| {
+pub(super) fn move_to_setter_caller(code: &mut Code, files: &[(String, String)]) {
+    let assigns = |text: &str| [" = ", "+=", "++"].iter().any(|ch| text.contains(ch));
+    walk_callers_while(code, files, |body, statement| {
         let mut others = body.iter().filter(|(line, _)| *line != statement);
-        !others.any(|(_, text)| decides(text) || assigns(text))
+        !others.any(|(_, text)| has_condition(text) || assigns(text))
     });
 }
 
 /// Moves up the call stack while the assigned value is just a forwarded parameter. For example, the
 /// bug is not in `becomeFollower(term)` but in the caller that passes a stale term.
-pub(super) fn origin_of_value(code: &mut Code, files: &[(String, String)]) {
-    caller_of_setter(code, files);
-    to_callers(code, files, |body, statement| {
+pub(super) fn move_to_value_origin(code: &mut Code, files: &[(String, String)]) {
+    move_to_setter_caller(code, files);
+    walk_callers_while(code, files, |body, statement| {
         let text = body.iter().find(|(line, _)| *line == statement);
         let value = text.and_then(|(_, text)| text.split_once(" = ").or(text.split_once('(')));
         let value = value.and_then(|(_, after)| after.split([',', ')']).next());
@@ -190,61 +196,61 @@ pub(super) fn origin_of_value(code: &mut Code, files: &[(String, String)]) {
 
 /// Locates `newRaft`, which restores the Raft state in TinyKV long before the first state line.
 /// Returns `None` for the MIT labs.
-pub(super) fn restorer(files: &[(String, String)]) -> Option<Code> {
+pub(super) fn find_new_raft(files: &[(String, String)]) -> Option<Code> {
     let is_tinykv = |(_, text): &(String, String)| text.contains("func newRaft(c *Config)");
     let mut code = files.iter().any(is_tinykv).then(|| Code {
         function: "newRaft".to_owned(),
         ..Code::default()
     });
-    complete(code.as_mut(), files);
+    complete_location(code.as_mut(), files);
     code
 }
 
 /// The TinyKV function that persists a `Ready`.
-pub(super) const SAVER: &str = "SaveReadyState";
+pub(super) const SAVE_READY_STATE: &str = "SaveReadyState";
 
-/// Locates the declaration of [`SAVER`]. Returns `None` for the MIT labs.
-pub(super) fn saver(files: &[(String, String)]) -> Option<Code> {
-    let mut code = Code::of_function(SAVER);
-    complete(code.as_mut(), files);
+/// Locates the declaration of [`SAVE_READY_STATE`]. Returns `None` for the MIT labs.
+pub(super) fn find_save_ready_state(files: &[(String, String)]) -> Option<Code> {
+    let mut code = Code::from_function(SAVE_READY_STATE);
+    complete_location(code.as_mut(), files);
     code.filter(|code| code.line > 0)
 }
 
 /// Moves to the nearest send to the apply channel on the call stack, if the sources contain more
 /// than one such send. Concurrent senders can reorder messages.
-pub(super) fn second_sender(code: &mut Code, files: &[(String, String)]) {
+pub(super) fn move_to_apply_sender(code: &mut Code, files: &[(String, String)]) {
     let sends = |text: &str| {
         let channel = text.split_once("<-").map(|(before, _)| before.trim_end());
         let name = channel.and_then(|channel| channel.rsplit([' ', '.', '\t']).next());
         name.is_some_and(|name| name.to_lowercase().contains("apply"))
     };
-    let own = files.iter().filter(|(name, _)| !name.ends_with("_test.go"));
-    let lines = own.flat_map(|(_, text)| text.lines().map(without_comment));
+    let sources = files.iter().filter(|(name, _)| !name.ends_with("_test.go"));
+    let lines = sources.flat_map(|(_, text)| text.lines().map(strip_comment));
     if lines.filter(|text| sends(text)).count() < 2 {
         return;
     }
-    let mut place = code.clone();
+    let mut location = code.clone();
     loop {
-        if let Some(line) = only_line(&function_around(&place, files), sends) {
-            *code = Code { line, ..place };
+        if let Some(line) = find_unique_line(&enclosing_function(&location, files), sends) {
+            *code = Code { line, ..location };
             return;
         }
-        let Some(caller) = caller_of(&place, files) else {
+        let Some(caller) = caller_of(&location, files) else {
             return;
         };
-        place = caller;
+        location = caller;
     }
 }
 
 /// Moves up the call stack while `is_helper` is true. It receives the function's lines and the line
 /// number of the statement.
-fn to_callers(
+fn walk_callers_while(
     code: &mut Code,
     files: &[(String, String)],
     is_helper: impl Fn(&[(u32, &str)], u32) -> bool,
 ) {
     while let Some(caller) = caller_of(code, files) {
-        let body = function_around(code, files);
+        let body = enclosing_function(code, files);
         if body.is_empty() || !is_helper(&body, code.line) {
             return;
         }
@@ -253,47 +259,47 @@ fn to_callers(
 }
 
 fn caller_of(code: &Code, files: &[(String, String)]) -> Option<Code> {
-    let mut caller = Some(code.clone().decided_by()).filter(|caller| caller != code);
-    complete(caller.as_mut(), files);
+    let mut caller = Some(code.clone().into_caller()).filter(|caller| caller != code);
+    complete_location(caller.as_mut(), files);
     caller
 }
 
-fn decides(line: &str) -> bool {
+fn has_condition(line: &str) -> bool {
     ["if ", "case "].iter().any(|word| has_word(line, word))
 }
 
 /// Returns the numbered lines of the enclosing function, without comments or indentation. Empty if
 /// the function is not in `files`.
-fn function_around<'a>(code: &Code, files: &'a [(String, String)]) -> Vec<(u32, &'a str)> {
+fn enclosing_function<'a>(code: &Code, files: &'a [(String, String)]) -> Vec<(u32, &'a str)> {
     let file = files.iter().find(|(file, _)| *file == code.file);
     let text = file.map_or("", |(_, text)| text);
-    let begins = functions(text).map(|(line, _)| line);
-    let Some(begin) = begins.take_while(|line| *line <= code.line).last() else {
+    let starts = function_declarations(text).map(|(line, _)| line);
+    let Some(start) = starts.take_while(|line| *line <= code.line).last() else {
         return Vec::new();
     };
     let lines = (1_u32..).zip(text.lines());
-    let lines = lines.skip_while(|(line, _)| *line < begin);
+    let lines = lines.skip_while(|(line, _)| *line < start);
     let is_end = |text: &str| text.starts_with('}') || text.starts_with("func ");
-    let lines = lines.take_while(|(line, text)| *line == begin || !is_end(text));
+    let lines = lines.take_while(|(line, text)| *line == start || !is_end(text));
     lines
-        .map(|(line, text)| (line, without_comment(text).trim()))
+        .map(|(line, text)| (line, strip_comment(text).trim()))
         .collect()
 }
 
 /// Returns the number of the only matching line, or `None` if there is not exactly one.
-fn only_line(lines: &[(u32, &str)], fits: impl Fn(&str) -> bool) -> Option<u32> {
-    let mut found = lines.iter().filter(|(_, text)| fits(text));
+fn find_unique_line(lines: &[(u32, &str)], predicate: impl Fn(&str) -> bool) -> Option<u32> {
+    let mut found = lines.iter().filter(|(_, text)| predicate(text));
     let (line, _) = found.next()?;
     found.next().is_none().then_some(*line)
 }
 
 /// Moves from a statement to an `if` that guards only that statement. If the statement should not
 /// have run, the condition is the bug.
-pub(super) fn condition_of(code: &mut Code, files: &[(String, String)]) {
+pub(super) fn move_to_guard(code: &mut Code, files: &[(String, String)]) {
     let Some((_, text)) = files.iter().find(|(file, _)| *file == code.file) else {
         return;
     };
-    let lines = (1_u32..).zip(text.lines().map(|line| without_comment(line).trim()));
+    let lines = (1_u32..).zip(text.lines().map(|line| strip_comment(line).trim()));
     let lines: Vec<_> = lines.filter(|(_, text)| !text.is_empty()).collect();
     let guard = lines.windows(3).find_map(|three| match three {
         [(guard, head), (line, _), (_, "}")] if *line == code.line => {
@@ -304,27 +310,27 @@ pub(super) fn condition_of(code: &mut Code, files: &[(String, String)]) {
     code.line = guard.unwrap_or(code.line);
 }
 
-fn without_comment(line: &str) -> &str {
+fn strip_comment(line: &str) -> &str {
     line.split("//").next().unwrap_or(line)
 }
 
-/// Whether `line` contains `words` starting at a word boundary.
-fn has_word(line: &str, words: &str) -> bool {
-    line.match_indices(words).any(|(at, _)| {
+/// Whether `line` contains `pattern` starting at a word boundary.
+fn has_word(line: &str, pattern: &str) -> bool {
+    line.match_indices(pattern).any(|(at, _)| {
         let before = line[..at].chars().next_back();
-        before.is_none_or(|sign| !sign.is_alphanumeric() && sign != '_')
+        before.is_none_or(|ch| !ch.is_alphanumeric() && ch != '_')
     })
 }
 
 /// Returns the line and name of each function in a Go file. Assumes `gofmt` formatting.
-fn functions(text: &str) -> impl Iterator<Item = (u32, &str)> {
+fn function_declarations(text: &str) -> impl Iterator<Item = (u32, &str)> {
     let lines = (1_u32..).zip(text.lines());
     lines.filter_map(|(number, line)| {
         let mut rest = line.strip_prefix("func ")?.trim_start();
         if rest.starts_with('(') {
             rest = rest.split_once(')')?.1.trim_start();
         }
-        let end = rest.find(|sign: char| !sign.is_alphanumeric() && sign != '_')?;
+        let end = rest.find(|ch: char| !ch.is_alphanumeric() && ch != '_')?;
         Some((number, &rest[..end]))
     })
 }
@@ -337,28 +343,28 @@ mod tests {
         \trf.vote = 1\n}\n\nfunc Make[T any]() {\n}\n";
 
     const HANDLER: &str = "func (rf *Raft) AppendEntries(args *AppendArgs, reply *Reply) {\n}\n";
-    const MAKER: &str = "func (rf *Raft) send(i int) {\n\targs := &AppendArgs{Term: 1}\n}\n";
-    const OTHER_MAKER: &str = "func other() {\n\tx := new(AppendArgs)\n}\n";
+    const BUILDER: &str = "func (rf *Raft) send(i int) {\n\targs := &AppendArgs{Term: 1}\n}\n";
+    const OTHER_BUILDER: &str = "func other() {\n\tx := new(AppendArgs)\n}\n";
 
-    fn only_maker(files: &[(String, String)]) -> Option<(u32, String)> {
+    fn find_unique_builder(files: &[(String, String)]) -> Option<(u32, String)> {
         let mut code = None;
-        maker(&mut code, "AppendEntries", files);
+        move_to_request_builder(&mut code, "AppendEntries", files);
         code.map(|code| (code.line, code.function))
     }
 
     #[test]
     fn finds_line_that_builds_request() {
         let files = |texts: &[&str]| vec![("raft.go".to_owned(), texts.concat())];
-        let made = |texts: &[&str]| only_maker(&files(texts));
-        assert_eq!(made(&[HANDLER, MAKER]), Some((4, "send".to_owned())));
-        assert_eq!(made(&[HANDLER, MAKER, OTHER_MAKER]), None);
-        assert_eq!(made(&[MAKER]), None);
+        let built = |texts: &[&str]| find_unique_builder(&files(texts));
+        assert_eq!(built(&[HANDLER, BUILDER]), Some((4, "send".to_owned())));
+        assert_eq!(built(&[HANDLER, BUILDER, OTHER_BUILDER]), None);
+        assert_eq!(built(&[BUILDER]), None);
         let earlier = "// args := &AppendArgs{}\n";
-        assert_eq!(made(&[HANDLER, earlier, MAKER]).map(|it| it.0), Some(5));
-        assert!(made(&[HANDLER, &MAKER.replace("Args{", "Args {")]).is_some());
-        let mut with_test = files(&[HANDLER, MAKER]);
-        with_test.push(("raft_test.go".to_owned(), OTHER_MAKER.to_owned()));
-        assert!(only_maker(&with_test).is_some());
+        assert_eq!(built(&[HANDLER, earlier, BUILDER]).map(|it| it.0), Some(5));
+        assert!(built(&[HANDLER, &BUILDER.replace("Args{", "Args {")]).is_some());
+        let mut with_test = files(&[HANDLER, BUILDER]);
+        with_test.push(("raft_test.go".to_owned(), OTHER_BUILDER.to_owned()));
+        assert!(find_unique_builder(&with_test).is_some());
     }
 
     #[test]
@@ -370,13 +376,13 @@ mod tests {
             "func replicate() {\n\targs := AppendArgs{Entries: all}\n\tsend(&args)\n}\n",
             "func retry() {\n\tif isOpen {\n\t\tsend(last)\n\t}\n}\n",
         ];
-        let rule = |code: &mut Code, files: &[(String, String)]| {
-            let mut place = Some(code.clone());
-            complete(place.as_mut(), files);
-            maker(&mut place, "AppendEntries", files);
-            *code = place.expect("a place");
+        let heuristic = |code: &mut Code, files: &[(String, String)]| {
+            let mut location = Some(code.clone());
+            complete_location(location.as_mut(), files);
+            move_to_request_builder(&mut location, "AppendEntries", files);
+            *code = location.expect("location should be resolved");
         };
-        let marked = |lines: &[u32]| moved(rule, &text.concat(), lines);
+        let marked = |lines: &[u32]| apply_heuristic(heuristic, &text.concat(), lines);
         assert_eq!(marked(&[4, 8]), 7);
         assert_eq!(marked(&[4, 12]), 11);
         assert_eq!(marked(&[4, 16]), 16);
@@ -389,7 +395,7 @@ mod tests {
             func answer() {\n\tm.MsgType = pb.MessageType_MsgAppendResponse\n}\n\
             func send() {\n\tm := pb.Message{MsgType: pb.MessageType_MsgAppend, To: to}\n}\n";
         let mut code = None;
-        maker(
+        move_to_request_builder(
             &mut code,
             "MsgAppend",
             &[("raft.go".to_owned(), text.to_owned())],
@@ -404,15 +410,19 @@ mod tests {
             func (r *Raft) follow(term, lead uint64) {\n\tr.reset(term)\n\tr.Lead = lead\n}\n\
             func (r *Raft) handle(m Message) {\n\tif isLeader {\n\
             \t\tr.follow(m.Term, m.From)\n\t}\n\tr.Term = m.Term\n}\n";
-        assert_eq!(moved(origin_of_value, text, &[3, 7, 12, 1]), 12);
-        assert_eq!(moved(origin_of_value, text, &[14, 1]), 14);
+        assert_eq!(
+            apply_heuristic(move_to_value_origin, text, &[3, 7, 12, 1]),
+            12
+        );
+        assert_eq!(apply_heuristic(move_to_value_origin, text, &[14, 1]), 14);
     }
 
     #[test]
-    fn restorer_is_new_raft_only_in_tinykv() {
+    fn new_raft_is_found_only_in_tinykv() {
         let ready = "func ready() {\n\trn.Ready()\n}\n";
         let tinykv = format!("{ready}func newRaft(c *Config) *Raft {{\n}}\n");
-        let line = |text: &str| Some(restorer(&[("raft.go".to_owned(), text.to_owned())])?.line);
+        let line =
+            |text: &str| Some(find_new_raft(&[("raft.go".to_owned(), text.to_owned())])?.line);
         assert_eq!((line(&tinykv), line(ready)), (Some(4), None));
     }
 
@@ -430,7 +440,7 @@ mod tests {
                 line: 3,
                 ..Code::default()
             };
-            shared_entries(&mut code, &files);
+            move_to_uncopied_slice(&mut code, &files);
             code.line
         };
         assert_eq!(line("entries := log[next:] // copy(…) is slow"), 2);
@@ -452,7 +462,7 @@ mod tests {
                 line,
                 ..Code::default()
             };
-            count_of_votes(&mut code, &files);
+            move_to_vote_check(&mut code, &files);
             code.line
         };
         assert_eq!((line(9), line(14)), (7, 14));
@@ -472,7 +482,7 @@ mod tests {
                 function: String::new(),
                 callers: callers.iter().map(|it| (*it).to_owned()).collect(),
             };
-            decision(&mut code, &files);
+            move_to_deciding_caller(&mut code, &files);
             (code.line, code.function)
         };
         let handler = (3, "RequestVote".to_owned());
@@ -482,8 +492,12 @@ mod tests {
         assert_eq!(marked(11, &["damaged"]).0, 11);
     }
 
-    /// Returns the line that `rule` moves `lines[0]` to. The remaining lines are the call stack.
-    fn moved(rule: fn(&mut Code, &[(String, String)]), text: &str, lines: &[u32]) -> u32 {
+    /// Returns the line that `heuristic` moves `lines[0]` to. The other lines are the call stack.
+    fn apply_heuristic(
+        heuristic: fn(&mut Code, &[(String, String)]),
+        text: &str,
+        lines: &[u32],
+    ) -> u32 {
         let callers = lines[1..].iter().map(|line| format!("raft.go:{line}"));
         let mut code = Code {
             file: "raft.go".to_owned(),
@@ -491,7 +505,7 @@ mod tests {
             function: String::new(),
             callers: callers.collect(),
         };
-        rule(&mut code, &[("raft.go".to_owned(), text.to_owned())]);
+        heuristic(&mut code, &[("raft.go".to_owned(), text.to_owned())]);
         code.line
     }
 
@@ -499,8 +513,14 @@ mod tests {
     fn finds_unique_uncopied_slice_in_other_function() {
         let send = "func send() {\n\tcall(args)\n}\n";
         let fill = "func fill() {\n\targs.Entries = rf.log[next:]\n}\n";
-        assert_eq!(moved(shared_entries, &[send, fill].concat(), &[2]), 5);
-        assert_eq!(moved(shared_entries, &[send, fill, fill].concat(), &[2]), 2);
+        assert_eq!(
+            apply_heuristic(move_to_uncopied_slice, &[send, fill].concat(), &[2]),
+            5
+        );
+        assert_eq!(
+            apply_heuristic(move_to_uncopied_slice, &[send, fill, fill].concat(), &[2]),
+            2
+        );
     }
 
     #[test]
@@ -509,8 +529,8 @@ mod tests {
             func follow(term int) {\n\tsetTerm(term)\n\trf.role = Follower\n}\n\
             func setTerm(term int) {\n\trf.term = term\n\trf.persist()\n}\n\
             var after = 1\n";
-        assert_eq!(moved(caller_of_setter, text, &[11, 7, 3]), 7);
-        assert_eq!(moved(caller_of_setter, text, &[11]), 11);
+        assert_eq!(apply_heuristic(move_to_setter_caller, text, &[11, 7, 3]), 7);
+        assert_eq!(apply_heuristic(move_to_setter_caller, text, &[11]), 11);
     }
 
     #[test]
@@ -518,9 +538,9 @@ mod tests {
         let handler = "func Install() {\n\ttake()\n\tgo func() { rf.applyCh <- snapshot }()\n}\n\
             func take() {\n\trf.applied = index\n\t<-rf.applySignal\n}\n";
         let both = format!("{handler}func apply() {{\n\trf.applyCh <- entry\n}}\n");
-        assert_eq!(moved(second_sender, &both, &[6, 2]), 3);
-        assert_eq!(moved(second_sender, &both, &[6]), 6);
-        assert_eq!(moved(second_sender, handler, &[6, 2]), 6);
+        assert_eq!(apply_heuristic(move_to_apply_sender, &both, &[6, 2]), 3);
+        assert_eq!(apply_heuristic(move_to_apply_sender, &both, &[6]), 6);
+        assert_eq!(apply_heuristic(move_to_apply_sender, handler, &[6, 2]), 6);
     }
 
     #[test]
@@ -534,7 +554,7 @@ mod tests {
                 line: 3,
                 ..Code::default()
             };
-            condition_of(&mut code, &files);
+            move_to_guard(&mut code, &files);
             code.line
         };
         assert_eq!(marked("if role == Follower { // again", ""), 1);
@@ -542,9 +562,9 @@ mod tests {
         assert_eq!(marked("func follow() {", ""), 3);
     }
 
-    fn completed(mut code: Code) -> (u32, String) {
+    fn complete_in_source(mut code: Code) -> (u32, String) {
         let files = [("raft.go".to_owned(), SOURCE.to_owned())];
-        complete(Some(&mut code), &files);
+        complete_location(Some(&mut code), &files);
         (code.line, code.function)
     }
 
@@ -556,13 +576,13 @@ mod tests {
             line,
             ..Code::default()
         };
-        assert_eq!(completed(line(4)), (4, "RequestVote".to_owned()));
-        assert_eq!(completed(line(8)), (8, "Make".to_owned()));
-        assert_eq!(completed(line(1)), (1, String::new()));
+        assert_eq!(complete_in_source(line(4)), (4, "RequestVote".to_owned()));
+        assert_eq!(complete_in_source(line(8)), (8, "Make".to_owned()));
+        assert_eq!(complete_in_source(line(1)), (1, String::new()));
         let function = Code {
             function: "RequestVote".to_owned(),
             ..Code::default()
         };
-        assert_eq!(completed(function), (3, "RequestVote".to_owned()));
+        assert_eq!(complete_in_source(function), (3, "RequestVote".to_owned()));
     }
 }

@@ -5,13 +5,13 @@ use std::collections::VecDeque;
 use trace::{Kind, Line, StateLine, Timed};
 
 /// Maximum size of the buffer in bytes. The oldest lines are evicted first.
-const BYTES_MAX: usize = 32 << 20;
+const MAX_BYTES: usize = 32 << 20;
 /// Memory overhead per line, in addition to its text.
-const STEP_BYTES: usize = 96;
+const STEP_OVERHEAD_BYTES: usize = 96;
 
 /// A message that a server was handling.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Handled {
+pub(super) struct HandledRpc {
     pub(super) from: usize,
     pub(super) kind: Kind,
     /// Whether the message had no entries.
@@ -28,14 +28,14 @@ pub(super) struct Step {
     /// The same server's previous state line in this incarnation, or 0 if there is none.
     pub(super) before: u32,
     /// For a state, the message being handled, if known. For a response, the request.
-    pub(super) handled: Option<Handled>,
+    pub(super) handled: Option<HandledRpc>,
     text: Box<[u8]>,
 }
 
 impl Step {
     /// Parses the line again.
     pub(super) fn line(&self) -> Option<Line<'_>> {
-        Timed::read(&self.text).map(|timed| timed.line)
+        Timed::parse(&self.text).map(|timed| timed.line)
     }
 
     pub(super) fn state(&self) -> Option<StateLine<'_>> {
@@ -51,7 +51,7 @@ impl Step {
 pub(super) struct Steps {
     all: VecDeque<Step>,
     /// Number of evicted lines.
-    gone: u32,
+    evicted: u32,
     bytes: usize,
 }
 
@@ -61,16 +61,16 @@ impl Steps {
         &mut self,
         (us, server): (u64, usize),
         before: u32,
-        handled: Option<Handled>,
+        handled: Option<HandledRpc>,
         text: &[u8],
     ) -> u32 {
-        self.bytes += text.len() + STEP_BYTES;
-        while self.bytes > BYTES_MAX {
+        self.bytes += text.len() + STEP_OVERHEAD_BYTES;
+        while self.bytes > MAX_BYTES {
             let Some(step) = self.all.pop_front() else {
                 break;
             };
-            self.bytes -= step.text.len() + STEP_BYTES;
-            self.gone = self.gone.saturating_add(1);
+            self.bytes -= step.text.len() + STEP_OVERHEAD_BYTES;
+            self.evicted = self.evicted.saturating_add(1);
         }
         self.all.push_back(Step {
             us,
@@ -79,16 +79,16 @@ impl Steps {
             handled,
             text: text.into(),
         });
-        self.newest()
+        self.last_number()
     }
 
-    pub(super) fn newest(&self) -> u32 {
+    pub(super) fn last_number(&self) -> u32 {
         let kept = u32::try_from(self.all.len()).unwrap_or(u32::MAX);
-        self.gone.saturating_add(kept)
+        self.evicted.saturating_add(kept)
     }
 
     pub(super) fn get(&self, number: u32) -> Option<&Step> {
-        let nth = number.checked_sub(self.gone)?.checked_sub(1)?;
+        let nth = number.checked_sub(self.evicted)?.checked_sub(1)?;
         self.all.get(usize::try_from(nth).ok()?)
     }
 

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use trace::{Members, Response, ResponseFlaw, Saved, StateLine, StoreLine, store_of};
 
-use crate::finding::Broken;
+use crate::finding::Anomaly;
 
 use self::violation::MembersSource;
 use super::cluster::Cluster;
@@ -17,7 +17,7 @@ pub(crate) use self::violation::StoreViolation;
 
 /// Maximum microseconds for which the Raft membership may differ from the persisted region. Some
 /// stores apply entries in a separate goroutine, which persists the change first.
-const MEMBERS_LAG_MAX: u64 = 2_000_000;
+const MAX_MEMBERS_LAG_US: u64 = 2_000_000;
 
 /// A region as persisted by a store.
 #[derive(Debug)]
@@ -30,12 +30,12 @@ struct Region {
     members: (Vec<u64>, Option<Vec<u64>>),
     /// The stores of the peers, or `None` in traces from older raftkit versions.
     stores: Option<Members>,
-    told: Told,
+    raw: RawLine,
 }
 
 /// A raw trace line and its timestamp.
 #[derive(Debug, Clone)]
-struct Told {
+struct RawLine {
     us: u64,
     text: Box<[u8]>,
 }
@@ -46,9 +46,9 @@ struct SavedPeer {
     server: u32,
     region: Option<Region>,
     /// The applied index and the line that reported it.
-    applied: Option<(u64, Told)>,
+    applied: Option<(u64, RawLine)>,
     /// The line that reported the peer's removal.
-    removed: Option<Told>,
+    removed: Option<RawLine>,
     /// After a start or a snapshot, the data can be ahead of the applied index until it reaches
     /// this index. Replaying a write is harmless.
     replays_until: u64,
@@ -66,11 +66,11 @@ struct Data {
     server: u32,
     epoch: (u64, u64),
     digest: (u64, u64),
-    told: Told,
+    raw: RawLine,
 }
 
 /// Maximum number of applied indexes for which data is kept per region.
-const INDEXES_MAX: usize = 512;
+const MAX_INDEXES: usize = 512;
 
 /// The persisted state of all stores.
 #[derive(Debug, Default)]
@@ -80,7 +80,7 @@ pub(super) struct Stores {
     /// Keyed by region and applied index.
     data: BTreeMap<u32, BTreeMap<u64, Data>>,
     /// The first response to a request whose duplicate response follows in the next line.
-    first_response: Option<Told>,
+    first_response: Option<RawLine>,
     /// Whether `Prs` differed from a region before any conf change or snapshot. If so, the
     /// implementation tracks members elsewhere. Some populate `Prs` only on the leader.
     has_own_members: bool,
@@ -96,7 +96,7 @@ impl Region {
     }
 
     /// Validates the region in isolation.
-    fn flaw(&self, region: u32) -> Option<StoreViolation> {
+    fn validate(&self, region: u32) -> Option<StoreViolation> {
         let (start, end) = &self.keys;
         if !end.is_empty() && end <= start {
             return Some(StoreViolation::EmptyRegion { region });
@@ -113,7 +113,7 @@ impl Region {
 
 impl Stores {
     /// Handles a peer start. A peer that starts after a removal is treated as a new peer.
-    pub(super) fn start(&mut self, (region, server): (u32, u32), group: &Cluster) {
+    pub(super) fn on_start(&mut self, (region, server): (u32, u32), group: &Cluster) {
         let peer = self.peers.entry((region, store_of(server))).or_default();
         if peer.removed.is_some() || peer.server != server {
             *peer = SavedPeer {
@@ -127,7 +127,7 @@ impl Stores {
     }
 
     /// Compares the Raft membership with the persisted region.
-    pub(super) fn state(
+    pub(super) fn on_state(
         &mut self,
         (region, us): (u32, u64),
         state: &StateLine<'_>,
@@ -140,7 +140,7 @@ impl Stores {
         };
         let violation = peer.compare_members(us, state);
         let Some(Region {
-            conf, told: saved, ..
+            conf, raw: saved, ..
         }) = &peer.region
         else {
             return;
@@ -152,32 +152,32 @@ impl Stores {
         self.has_own_members |= is_unchanged && !may_change && peer.differs_since.is_some();
         if let Some(violation) = violation.filter(|_| !self.has_own_members) {
             let first = (&*saved.text, saved.us, state.server);
-            group.store_violation(violation, first, (text, us, state.server));
+            group.report_store_violation(violation, first, (text, us, state.server));
         }
     }
 
     /// Processes an invalid response, or the first of two responses to the same request.
-    pub(super) fn response(
+    pub(super) fn on_response(
         &mut self,
         us: u64,
         line: &Response<'_>,
         text: &[u8],
         group: &mut Cluster,
     ) {
-        let told = Told {
+        let raw = RawLine {
             us: us.saturating_sub(line.ago),
             text: text.into(),
         };
         let Some(flaw) = line.flaw else {
-            self.first_response = Some(told);
+            self.first_response = Some(raw);
             return;
         };
         let first = self.first_response.take();
         let first = first
             .filter(|_| flaw == ResponseFlaw::Second)
-            .unwrap_or(told);
+            .unwrap_or(raw);
         let first = (&*first.text, first.us, line.server);
-        group.store_violation(
+        group.report_store_violation(
             StoreViolation::Responds(flaw),
             first,
             (text, us, line.server),
@@ -185,19 +185,19 @@ impl Stores {
     }
 
     /// Processes a store write. `region` is the line's group.
-    pub(super) fn take(
+    pub(super) fn on_write(
         &mut self,
         (region, us): (u32, u64),
         line: &StoreLine<'_>,
         text: &[u8],
         group: &mut Cluster,
     ) {
-        let place = (region, store_of(line.server));
-        let told = Told {
+        let key = (region, store_of(line.server));
+        let raw = RawLine {
             us,
             text: text.into(),
         };
-        let peer = self.peers.entry(place).or_default();
+        let peer = self.peers.entry(key).or_default();
         if peer.server != line.server {
             // The new peer replaces the region's previous peer on this store.
             *peer = SavedPeer {
@@ -207,7 +207,7 @@ impl Stores {
         }
         let found = match line.saved {
             Saved::Region { is_removed, .. } if is_removed => {
-                (peer.region, peer.removed) = (None, Some(told));
+                (peer.region, peer.removed) = (None, Some(raw));
                 None
             }
             Saved::Region {
@@ -223,33 +223,33 @@ impl Stores {
                     conf,
                     keys: (keys.0.into(), keys.1.into()),
                     members: (members.clone(), stores.clone()),
-                    stores: stores.as_deref().map(Members::of),
-                    told,
+                    stores: stores.as_deref().map(Members::from_ids),
+                    raw,
                 };
                 let found = peer
-                    .leave_region(region, &new)
+                    .take_and_compare_region(region, &new)
                     .map(|(violation, first)| (violation, first, line.server));
-                let found = found.or_else(|| self.conflict(place, &new));
-                self.peers.entry(place).or_default().region = Some(new);
+                let found = found.or_else(|| self.find_conflict(key, &new));
+                self.peers.entry(key).or_default().region = Some(new);
                 found
             }
-            Saved::Applied { .. } => self.take_applied(place, line, told, group),
+            Saved::Applied { .. } => self.on_applied(key, line, raw, group),
         };
         if let Some((violation, first, server)) = found {
             let second = (text, us, line.server);
-            group.store_violation(violation, (&first.text, first.us, server), second);
+            group.report_store_violation(violation, (&first.text, first.us, server), second);
         }
     }
 
     /// Processes a write of the applied index or data. Returns any violation with its first line
     /// and that line's peer.
-    fn take_applied(
+    fn on_applied(
         &mut self,
-        place: (u32, u32),
+        key: (u32, u32),
         line: &StoreLine<'_>,
-        told: Told,
+        raw: RawLine,
         group: &Cluster,
-    ) -> Option<(StoreViolation, Told, u32)> {
+    ) -> Option<(StoreViolation, RawLine, u32)> {
         let Saved::Applied {
             index,
             commit,
@@ -262,50 +262,46 @@ impl Stores {
             return None;
         };
         if has_strays {
-            return Some((
-                StoreViolation::StrayKey { region: place.0 },
-                told,
-                line.server,
-            ));
+            return Some((StoreViolation::StrayKey { region: key.0 }, raw, line.server));
         }
         if let Some((index, last)) = index.zip(last) {
             return Some((
                 StoreViolation::LogBeforeSnapshot { index, last },
-                told,
+                raw,
                 line.server,
             ));
         }
-        let peer = self.peers.get_mut(&place)?;
+        let peer = self.peers.get_mut(&key)?;
         if commit.is_none() {
             peer.replays_until = group.progress.highest_commit();
         }
         // If the commit index decreases during an apply, that is reported instead.
         let commit = commit.map(|commit| commit.max(group.reported_commit(line.server)));
-        let found = peer.applies(index, commit, rows, told.clone());
+        let found = peer.check_apply(index, commit, rows, raw.clone());
         let found = found.map(|(violation, first)| (violation, first, line.server));
-        found.or_else(|| self.compare_data(place, index?, digest?, told))
+        found.or_else(|| self.compare_data(key, index?, digest?, raw))
     }
 
     /// Compares epoch and data with those of the first peer that applied the same entries.
     fn compare_data(
         &mut self,
-        place: (u32, u32),
+        key: (u32, u32),
         index: u64,
         digest: (u64, u64),
-        told: Told,
-    ) -> Option<(StoreViolation, Told, u32)> {
-        let peer = self.peers.get(&place)?;
+        raw: RawLine,
+    ) -> Option<(StoreViolation, RawLine, u32)> {
+        let peer = self.peers.get(&key)?;
         let region = peer.region.as_ref().filter(|_| index >= peer.replays_until);
         let epoch = region?.epoch();
-        let known = self.data.entry(place.0).or_default();
-        if known.len() > INDEXES_MAX {
+        let known = self.data.entry(key.0).or_default();
+        if known.len() > MAX_INDEXES {
             known.pop_first();
         }
         let first = known.entry(index).or_insert(Data {
             server: peer.server,
             epoch,
             digest,
-            told,
+            raw,
         });
         let keys = (first.digest.0, digest.0);
         let epochs = [first.epoch, epoch];
@@ -314,48 +310,56 @@ impl Stores {
             (true, false) => StoreViolation::DataDiffer { index, keys },
             (false, _) => StoreViolation::EpochsDiffer { index, epochs },
         };
-        Some((violation, first.told.clone(), first.server))
+        Some((violation, first.raw.clone(), first.server))
     }
 
     /// Checks a region against its replicas on other stores and against the other regions on its
     /// store. Returns any violation with its first line and that line's peer.
-    fn conflict(&self, place: (u32, u32), new: &Region) -> Option<(StoreViolation, Told, u32)> {
+    fn find_conflict(
+        &self,
+        key: (u32, u32),
+        new: &Region,
+    ) -> Option<(StoreViolation, RawLine, u32)> {
         self.peers.iter().find_map(|((region, store), peer)| {
             let other = peer.region.as_ref()?;
             let differs = new.keys != other.keys || new.members != other.members;
-            let violation = match (*region == place.0, *store == place.1) {
+            let violation = match (*region == key.0, *store == key.1) {
                 (true, false) if new.epoch() == other.epoch() && differs => {
                     let (version, conf) = new.epoch();
                     StoreViolation::RegionsDiffer { version, conf }
                 }
                 (false, true) if new.overlaps(other) => StoreViolation::RegionsOverlap {
-                    region: place.0,
+                    region: key.0,
                     other: *region,
                 },
                 _ => return None,
             };
-            Some((violation, other.told.clone(), peer.server))
+            Some((violation, other.raw.clone(), peer.server))
         })
     }
 }
 
 impl SavedPeer {
     /// Removes the persisted region and compares it with its replacement.
-    fn leave_region(&mut self, id: u32, new: &Region) -> Option<(StoreViolation, Told)> {
+    fn take_and_compare_region(
+        &mut self,
+        id: u32,
+        new: &Region,
+    ) -> Option<(StoreViolation, RawLine)> {
         let old = self.region.take();
         self.differs_since = None;
-        if let Some(violation) = new.flaw(id) {
-            return Some((violation, new.told.clone()));
+        if let Some(violation) = new.validate(id) {
+            return Some((violation, new.raw.clone()));
         }
         let old = old?;
         let (from, to) = (old.epoch(), new.epoch());
         if new.version < old.version || new.conf < old.conf {
-            return Some((StoreViolation::EpochFell { from, to }, old.told));
+            return Some((StoreViolation::EpochDecreased { from, to }, old.raw));
         }
         // A snapshot can skip two changes that cancel out, but a single change must be visible.
         let is_one_change = new.version == old.version && new.conf - old.conf == 1;
         let violation = StoreViolation::EpochWithoutChange { conf: new.conf };
-        (is_one_change && new.members == old.members).then_some((violation, old.told))
+        (is_one_change && new.members == old.members).then_some((violation, old.raw))
     }
 
     fn compare_members(&mut self, us: u64, state: &StateLine<'_>) -> Option<StoreViolation> {
@@ -378,19 +382,19 @@ impl SavedPeer {
             source,
         };
         // Lag cannot explain an empty membership after a snapshot has been installed.
-        let knows_nobody =
+        let has_no_members =
             counted == 0 && source == MembersSource::Snapshot && state.last > Some(0);
-        (lag > MEMBERS_LAG_MAX || knows_nobody).then_some(violation)
+        (lag > MAX_MEMBERS_LAG_US || has_no_members).then_some(violation)
     }
 
     /// Checks a write of the applied index or data against the previously persisted state.
-    fn applies(
+    fn check_apply(
         &mut self,
         index: Option<u64>,
         commit: Option<u64>,
         rows: u64,
-        told: Told,
-    ) -> Option<(StoreViolation, Told)> {
+        raw: RawLine,
+    ) -> Option<(StoreViolation, RawLine)> {
         if let Some(removed) = &self.removed {
             return Some((StoreViolation::RemovedApplies, removed.clone()));
         }
@@ -405,12 +409,12 @@ impl SavedPeer {
             return (rows > 0 && *index >= commit?).then(|| (violation, first.clone()));
         };
         self.has_restarted = false;
-        let before = self.applied.replace((index, told.clone()));
+        let before = self.applied.replace((index, raw.clone()));
         if let Some(commit) = commit.filter(|commit| *commit < index) {
-            return Some((StoreViolation::AppliedEarly { index, commit }, told));
+            return Some((StoreViolation::AppliedEarly { index, commit }, raw));
         }
         let (from, first) = before.filter(|(from, _)| *from > index)?;
-        Some((StoreViolation::IndexFell { from, to: index }, first))
+        Some((StoreViolation::IndexDecreased { from, to: index }, first))
     }
 }
 
@@ -418,12 +422,12 @@ impl Cluster {
     /// Returns the commit index from a peer's latest state, or 0 if there is none.
     fn reported_commit(&self, server: u32) -> u64 {
         let server = usize::try_from(server).ok();
-        let now = server.and_then(|server| self.servers.get(server)?.now());
+        let now = server.and_then(|server| self.servers.get(server)?.current());
         now.and_then(|now| now.commit).unwrap_or(0)
     }
 
     /// Records a store violation proved by two lines.
-    fn store_violation(
+    fn report_store_violation(
         &mut self,
         violation: StoreViolation,
         (first, first_us, one): (&[u8], u64, u32),
@@ -433,8 +437,8 @@ impl Cluster {
         let (one, other) = (server(one), server(other));
         if let StoreViolation::DataAfterIndex { index: late } = violation {
             // The earlier comparison ran before all of the data was written.
-            self.violations.retain(|found| match found.broken {
-                Broken::Store(StoreViolation::DataDiffer { index, .. }) => index != late,
+            self.violations.retain(|found| match found.anomaly {
+                Anomaly::Store(StoreViolation::DataDiffer { index, .. }) => index != late,
                 _ => true,
             });
         }
@@ -443,6 +447,6 @@ impl Cluster {
             true => earlier,
             false => self.steps.push((us, other), 0, None, second),
         };
-        self.violation(Broken::Store(violation), (earlier, later), (one, other));
+        self.report(Anomaly::Store(violation), (earlier, later), (one, other));
     }
 }

@@ -46,9 +46,9 @@ pub struct TestActions {
 
 impl TestActions {
     /// Applies the next event of a run.
-    pub fn take(&mut self, timed: &Timed<'_>) {
-        if let Some(fault) = self.fault(&timed.line, timed.group) {
-            self.push(timed.us, fault, timed.line.test_code());
+    pub fn record(&mut self, timed: &Timed<'_>) {
+        if let Some(fault) = self.to_fault(&timed.line, timed.group) {
+            self.push(timed.us, fault, timed.line.test_location());
         }
     }
 
@@ -58,7 +58,7 @@ impl TestActions {
         &self.all[..self.all.partition_point(|action| action.us <= us)]
     }
 
-    fn fault(&mut self, line: &Line<'_>, group: u32) -> Option<Fault> {
+    fn to_fault(&mut self, line: &Line<'_>, group: u32) -> Option<Fault> {
         match *line {
             Line::Crash { server, .. } => {
                 let store = store_of(server);
@@ -78,7 +78,7 @@ impl TestActions {
             }
             Line::Link {
                 from, to, is_up, ..
-            } if from != to => self.link((from, to), is_up),
+            } if from != to => self.link_fault((from, to), is_up),
             Line::Network {
                 setting: "Reliable",
                 is_on,
@@ -91,7 +91,7 @@ impl TestActions {
         }
     }
 
-    fn link(&mut self, (from, to): (u32, u32), is_up: bool) -> Option<Fault> {
+    fn link_fault(&mut self, (from, to): (u32, u32), is_up: bool) -> Option<Fault> {
         let both = [(from.min(to), from.max(to))].into();
         if is_up {
             self.up.insert((from, to));
@@ -106,10 +106,10 @@ impl TestActions {
         let near = self.all.iter_mut().rev().take_while(is_near);
         for action in near.filter(|action| action.code == code) {
             match (&mut action.fault, &fault) {
-                (Fault::Crash(all), Fault::Crash(one))
-                | (Fault::Restart(all), Fault::Restart(one)) => return all.extend(one),
-                (Fault::Cut(all), Fault::Cut(one)) | (Fault::Heal(all), Fault::Heal(one)) => {
-                    return all.extend(one);
+                (Fault::Crash(all), Fault::Crash(new))
+                | (Fault::Restart(all), Fault::Restart(new)) => return all.extend(new),
+                (Fault::Cut(all), Fault::Cut(new)) | (Fault::Heal(all), Fault::Heal(new)) => {
+                    return all.extend(new);
                 }
                 _ => {}
             }
@@ -147,12 +147,12 @@ mod tests {
     #[test]
     fn merges_actions_by_line_and_skips_setup() {
         let mut actions = TestActions::default();
-        trace::events(RUN.as_bytes()).for_each(|timed| actions.take(&timed));
-        let tell = |action: &TestAction| {
+        trace::events(RUN.as_bytes()).for_each(|timed| actions.record(&timed));
+        let summarize = |action: &TestAction| {
             let line = action.code.as_ref().map(|code| code.line);
             (action.fault.clone(), line)
         };
-        let all: Vec<_> = actions.until(u64::MAX).iter().map(tell).collect();
+        let all: Vec<_> = actions.until(u64::MAX).iter().map(summarize).collect();
         let expected = [
             (Fault::Cut([(0, 1), (1, 2)].into()), Some(62)),
             (Fault::Crash([1].into()), Some(62)),

@@ -13,7 +13,7 @@ use trace::Code;
 use crate::describe::message;
 
 use self::past::Past;
-use super::outcome::name;
+use super::outcome::server_name;
 
 /// The aspect of a server to explain.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -66,14 +66,14 @@ pub struct Reason {
 #[must_use]
 pub fn explain(lines: &[u8], question: Question) -> Explanation {
     let past = Past::read(lines, question.region, question.us);
-    let mut explanation = match (past.newest_state(question.store), question.topic) {
+    let mut explanation = match (past.latest_state(question.store), question.topic) {
         (None, _) => Explanation {
             summary: message!("explain-no-state", server = Name(question.store)),
             reasons: Vec::new(),
         },
-        (Some(now), Topic::Role) => election::role(&past, now),
-        (Some(now), Topic::Vote) => election::vote(&past, now),
-        (Some(now), Topic::Commit) => commit::commit(&past, now),
+        (Some(now), Topic::Role) => election::explain_role(&past, now),
+        (Some(now), Topic::Vote) => election::explain_vote(&past, now),
+        (Some(now), Topic::Commit) => commit::explain_commit(&past, now),
     };
     explanation.reasons.sort_by_key(|reason| reason.us);
     explanation
@@ -85,7 +85,7 @@ struct Name(u32);
 
 impl From<Name> for Arg {
     fn from(server: Name) -> Self {
-        name(server.0).into()
+        server_name(server.0).into()
     }
 }
 

@@ -1,11 +1,11 @@
 //! Tests for the etcd, TiKV and TinyKV log formats, and for the example log.
 
-use log_check::{FILES_MAX, Grade, LogCheck, Verdict};
+use log_check::{Grade, LogCheck, MAX_FILES, Verdict};
 
-use super::support::{broken, en, lines, report, report_on_bytes};
+use super::support::{dedent, en, find_violation, report, report_on_bytes};
 
 /// A synthetic log of three etcd servers, one of which votes twice.
-fn etcd() -> String {
+fn etcd_log() -> String {
     let vote = |candidate: &str, index: u32| {
         format!(
             "9b2e00000000000d [logterm: 3, index: 90, vote: 0] cast MsgVote for {candidate} \
@@ -24,22 +24,25 @@ fn etcd() -> String {
 
 #[test]
 fn detects_vote_violations_in_etcd_log() {
-    assert_eq!(broken(&etcd()), Some(("R9", vec![2, 4])));
-    assert_eq!(report(&etcd()).verdict, Verdict::Broken(Grade::Broken));
+    assert_eq!(find_violation(&etcd_log()), Some(("R9", vec![2, 4])));
+    assert_eq!(
+        report(&etcd_log()).verdict,
+        Verdict::Violation(Grade::Definite)
+    );
     // With a restart in between, the first vote may never have been persisted.
-    let restart = etcd().replace(
+    let restart = etcd_log().replace(
         "8a1f00000000000c became leader",
         "newRaft 9b2e00000000000d [",
     );
-    assert_eq!(broken(&restart), None);
-    let older = etcd().replace("index: 91", "index: 89");
-    assert_eq!(broken(&older), Some(("R4", vec![2])));
+    assert_eq!(find_violation(&restart), None);
+    let older = etcd_log().replace("index: 91", "index: 89");
+    assert_eq!(find_violation(&older), Some(("R4", vec![2])));
 }
 
 #[test]
 fn recreated_cluster_is_not_a_violation() {
     let run = |leader: &str| {
-        lines(&format!(
+        dedent(&format!(
             "raft: newRaft 8a1f00000000000c [peers: [], term: 0, commit: 0, lastindex: 0]
              raft: newRaft 9b2e00000000000d [peers: [], term: 0, commit: 0, lastindex: 0]
              raft: 8a1f00000000000c became follower at term 1
@@ -49,7 +52,7 @@ fn recreated_cluster_is_not_a_violation() {
     };
     let both = run("8a1f00000000000c") + &run("9b2e00000000000d");
     let report = report(&both);
-    assert_eq!((report.verdict, report.proof), (Verdict::Nothing, None));
+    assert_eq!((report.verdict, report.proof), (Verdict::NoData, None));
 }
 
 #[test]
@@ -65,14 +68,14 @@ fn tikv_and_tinykv_regions_are_checked_separately() {
     };
     let formats: [&dyn Fn(u32, u32) -> String; 2] = [&tikv, &tinykv];
     for line in formats {
-        let sound = report(&(line(12, 10) + &line(22, 20)));
-        assert_eq!((sound.verdict, sound.proof), (Verdict::Sound, None));
+        let clean = report(&(line(12, 10) + &line(22, 20)));
+        assert_eq!((clean.verdict, clean.proof), (Verdict::Clean, None));
         assert_eq!(
-            en(&sound.headline),
+            en(&clean.headline),
             "No violations found in what was checked: 2 servers, 2 terms, 2 lines from etcd or TiKV"
         );
         let one = line(12, 10) + &line(13, 10);
-        assert_eq!(broken(&one), Some(("R1", vec![1, 2])));
+        assert_eq!(find_violation(&one), Some(("R1", vec![1, 2])));
     }
 }
 
@@ -87,32 +90,35 @@ fn checks_etcd_state_trace_events() {
     };
     let won = event("BecomeLeader", 1, 1, "StateLeader", 5);
     let voted = event("SendRequestVoteResponse", 2, 1, "StateFollower", 3);
-    let sound = won.clone() + &voted + &event("Commit", 1, 1, "StateLeader", 6);
-    assert_eq!(report(&sound).verdict, Verdict::Sound);
-    let cut = sound + &event("Commit", 1, 1, "StateLeader", 4);
-    assert_eq!(broken(&cut), Some(("R2", vec![3, 4])));
+    let clean = won.clone() + &voted + &event("Commit", 1, 1, "StateLeader", 6);
+    assert_eq!(report(&clean).verdict, Verdict::Clean);
+    let cut = clean + &event("Commit", 1, 1, "StateLeader", 4);
+    assert_eq!(find_violation(&cut), Some(("R2", vec![3, 4])));
     let other = won + &voted + &event("BecomeLeader", 2, 2, "StateLeader", 5);
-    assert_eq!(broken(&other).expect("two leaders").0, "R9");
+    assert_eq!(
+        find_violation(&other).expect("expected a violation").0,
+        "R9"
+    );
 }
 
 #[test]
 fn example_log_shows_double_vote() {
     let log = include_str!("../../data/example.log");
     let report = report(log);
-    let proof = report.proof.expect("a finding");
+    let proof = report.proof.expect("expected a violation");
     assert_eq!(
         en(&proof.what),
         "S3 votes twice in term 1: for S3, then for S4"
     );
     assert!(!proof.demos.is_empty());
-    assert_eq!(report.verdict, Verdict::Broken(Grade::Broken));
-    let reason = report.reason.expect("the tester says why");
+    assert_eq!(report.verdict, Verdict::Violation(Grade::Definite));
+    let reason = report.reason.expect("expected a failure reason");
     assert_eq!(reason, "test.go:152: term 1 has 2 (>1) leaders");
 }
 
 #[test]
 fn corrupt_input_does_not_panic() {
-    let whole = etcd() + include_str!("../../data/example.log");
+    let whole = etcd_log() + include_str!("../../data/example.log");
     // Dropping bytes merges lines and truncates multibyte characters.
     for step in [7, 13, 29, 61] {
         let parts = whole.as_bytes().chunks(step);
@@ -132,8 +138,8 @@ fn reports_files_over_limit_as_skipped() {
         let facts = check.report(&mut |_| Vec::new()).facts;
         facts.iter().map(en).collect::<Vec<_>>().join(" · ")
     };
-    assert!(!facts(FILES_MAX).contains("not read"));
-    let one = facts(FILES_MAX + 1);
+    assert!(!facts(MAX_FILES).contains("not read"));
+    let one = facts(MAX_FILES + 1);
     assert!(
         one.contains("1 file was not read: the limit is 16"),
         "{one}"

@@ -5,16 +5,16 @@ use std::process::Command;
 
 use log_check::Verdict;
 
-use super::support::{broken, en, report};
+use super::support::{en, find_violation, report};
 
-const PAGE: &str = include_str!("../../../../../docs/reference/log-formats.md");
+const DOCS: &str = include_str!("../../../../../docs/reference/log-formats.md");
 
 /// Extracts the code block for `language` from the docs.
-fn code(language: &str) -> &'static str {
-    let (_, after) = PAGE
+fn code_block(language: &str) -> &'static str {
+    let (_, after) = DOCS
         .split_once(&format!("```{language}\n"))
-        .expect("a helper");
-    after.split_once("```").expect("the end of the code").0
+        .expect("docs should contain the code block");
+    after.split_once("```").expect("unterminated code block").0
 }
 
 /// A minimal Raft without disks or a network. Messages are delivered immediately or dropped.
@@ -40,11 +40,11 @@ mod small_raft {
         pub(crate) commit: u64,
         pub(crate) log: Vec<Entry>,
         /// Injected bug: clears the vote when rejecting a candidate.
-        pub(crate) forgets: bool,
+        pub(crate) clears_vote: bool,
     }
 
     impl Raft {
-        pub(crate) fn new(id: u64, forgets: bool) -> Self {
+        pub(crate) fn new(id: u64, clears_vote: bool) -> Self {
             Self {
                 id,
                 term: 0,
@@ -52,17 +52,17 @@ mod small_raft {
                 role: Role::Follower,
                 commit: 0,
                 log: Vec::new(),
-                forgets,
+                clears_vote,
             }
         }
 
-        fn last(&self) -> (u64, u64) {
+        fn last_entry(&self) -> (u64, u64) {
             self.log
                 .last()
                 .map_or((0, 0), |entry| (entry.term, entry.index))
         }
 
-        fn enter(&mut self, term: u64) {
+        fn enter_term(&mut self, term: u64) {
             if term > self.term {
                 (self.term, self.vote, self.role) = (term, None, Role::Follower);
             }
@@ -73,13 +73,13 @@ mod small_raft {
             (self.vote, self.role) = (Some(self.id), Role::Candidate);
         }
 
-        fn votes_for(&mut self, id: u64, term: u64, last: (u64, u64)) -> bool {
-            self.enter(term);
+        fn handle_vote_request(&mut self, id: u64, term: u64, last: (u64, u64)) -> bool {
+            self.enter_term(term);
             let is_free = self.vote.is_none_or(|vote| vote == id);
-            if !is_free && self.forgets {
+            if !is_free && self.clears_vote {
                 self.vote = None;
             }
-            let grants = term == self.term && is_free && last >= self.last();
+            let grants = term == self.term && is_free && last >= self.last_entry();
             if grants {
                 self.vote = Some(id);
             }
@@ -87,7 +87,7 @@ mod small_raft {
         }
 
         fn append(&mut self, term: u64, log: &[Entry], commit: u64) -> bool {
-            self.enter(term);
+            self.enter_term(term);
             if term == self.term {
                 (self.role, self.log) = (Role::Follower, log.to_vec());
                 self.commit = self.commit.max(commit);
@@ -98,10 +98,10 @@ mod small_raft {
 
     /// Runs elections in which each candidate reaches some servers and the winner replicates a few
     /// entries.
-    pub(crate) fn run(forgets: bool, mut tell: impl FnMut(&Raft, u64)) {
-        let mut rafts: Vec<Raft> = (1..=5).map(|id| Raft::new(id, forgets)).collect();
+    pub(crate) fn run(clears_vote: bool, mut on_state: impl FnMut(&Raft, u64)) {
+        let mut rafts: Vec<Raft> = (1..=5).map(|id| Raft::new(id, clears_vote)).collect();
         for round in 0..60_u64 {
-            let me = usize::try_from(round * 7 % 5).expect("small");
+            let me = usize::try_from(round * 7 % 5).expect("index should fit in usize");
             let reaches = |other: usize| !(round + other as u64 * 3).is_multiple_of(4);
             rafts[me].campaign();
             // Add a rival candidate in the same term.
@@ -118,33 +118,33 @@ mod small_raft {
                 let (id, term, last) = (
                     rafts[candidate].id,
                     rafts[candidate].term,
-                    rafts[candidate].last(),
+                    rafts[candidate].last_entry(),
                 );
                 let mut votes = 1;
                 for other in (0..5).filter(|other| *other != candidate && reaches(*other)) {
-                    votes += usize::from(rafts[other].votes_for(id, term, last));
-                    tell(&rafts[other], round);
+                    votes += usize::from(rafts[other].handle_vote_request(id, term, last));
+                    on_state(&rafts[other], round);
                 }
                 if votes >= 3 {
-                    lead(&mut rafts, candidate, reaches);
+                    replicate_as_leader(&mut rafts, candidate, reaches);
                 }
-                rafts.iter().for_each(|raft| tell(raft, round));
+                rafts.iter().for_each(|raft| on_state(raft, round));
             }
         }
     }
 
-    fn lead(rafts: &mut [Raft], me: usize, reaches: impl Fn(usize) -> bool) {
+    fn replicate_as_leader(rafts: &mut [Raft], me: usize, reaches: impl Fn(usize) -> bool) {
         rafts[me].role = Role::Leader;
         for _ in 0..2 {
-            let (term, index) = (rafts[me].term, rafts[me].last().1 + 1);
+            let (term, index) = (rafts[me].term, rafts[me].last_entry().1 + 1);
             rafts[me].log.push(Entry { index, term });
             let (log, commit) = (rafts[me].log.clone(), rafts[me].commit);
             let others = (0..rafts.len()).filter(|other| *other != me && reaches(*other));
-            let mut holds = 1;
+            let mut replicas = 1;
             for other in others {
-                holds += usize::from(rafts[other].append(term, &log, commit));
+                replicas += usize::from(rafts[other].append(term, &log, commit));
             }
-            if holds >= 3 {
+            if replicas >= 3 {
                 rafts[me].commit = index;
             }
         }
@@ -171,28 +171,31 @@ fn state_line(raft: &Raft, us: u64) -> String {
 #[test]
 fn documented_rust_helper_logs_checkable_states() {
     assert!(
-        include_str!("helpers.rs").contains(code("rust")),
-        "the page shows other code"
+        include_str!("helpers.rs").contains(code_block("rust")),
+        "the helper differs from the listing in the docs"
     );
-    let log = |forgets| {
+    let log = |clears_vote| {
         let mut log = String::new();
-        small_raft::run(forgets, |raft, us| {
+        small_raft::run(clears_vote, |raft, us| {
             log += &format!("{}\n", state_line(raft, us));
         });
         log
     };
-    let sound = report(&log(false));
-    assert_eq!(sound.verdict, Verdict::Sound, "{sound:?}");
-    let judged = sound
+    let clean = report(&log(false));
+    assert_eq!(clean.verdict, Verdict::Clean, "{clean:?}");
+    let checked = clean
         .sections
         .iter()
         .find(|section| en(&section.title) == "Checked");
     assert_eq!(
-        judged.map(|section| section.lines.len()),
+        checked.map(|section| section.lines.len()),
         Some(4),
-        "{sound:?}"
+        "{clean:?}"
     );
-    assert_eq!(broken(&log(true)).expect("a forgotten vote").0, "R9");
+    assert_eq!(
+        find_violation(&log(true)).expect("expected a violation").0,
+        "R9"
+    );
 }
 
 /// The header prepended to the Go helper from the docs.
@@ -209,46 +212,47 @@ import (
 ";
 
 /// Builds the minimal Raft in `go/raft.go` with the helper from the docs.
-fn go_raft(folder: &Path) -> PathBuf {
-    let (raft, program) = (folder.join("raft.go"), folder.join("raft"));
-    std::fs::write(&raft, include_str!("go/raft.go")).expect("a file");
-    let helper = folder.join("helper.go");
-    std::fs::write(&helper, format!("{GO_IMPORTS}{}", code("go"))).expect("a file");
+fn build_go_raft(dir: &Path) -> PathBuf {
+    let (raft, program) = (dir.join("raft.go"), dir.join("raft"));
+    std::fs::write(&raft, include_str!("go/raft.go")).expect("failed to write file");
+    let helper = dir.join("helper.go");
+    std::fs::write(&helper, format!("{GO_IMPORTS}{}", code_block("go")))
+        .expect("failed to write file");
     let mut build = Command::new("go");
     build.args(["build", "-o"]).args([&program, &raft, &helper]);
     // Avoid depending on a C compiler.
     let build = build.env("CGO_ENABLED", "0").output();
-    let output = build.expect("Go is there (on Debian: `apt-get install golang-go`)");
+    let output = build.expect("failed to run `go` (on Debian: `apt-get install golang-go`)");
     let errors = String::from_utf8_lossy(&output.stderr);
     assert!(output.status.success(), "{errors}");
     program
 }
 
 /// Runs the program and returns its state lines.
-fn go_log(program: &Path, seed: u32, bug: &str) -> String {
+fn run_go_raft(program: &Path, seed: u32, bug: &str) -> String {
     let run = Command::new(program)
         .args([&seed.to_string(), bug])
         .output();
-    let output = run.expect("the small Raft starts");
+    let output = run.expect("failed to start the Go program");
     let errors = String::from_utf8_lossy(&output.stderr);
     assert!(output.status.success(), "{errors}");
-    String::from_utf8(output.stdout).expect("a text")
+    String::from_utf8(output.stdout).expect("output should be UTF-8")
 }
 
 #[test]
 #[ignore = "needs Go"]
 fn documented_go_helper_logs_checkable_states() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let program = go_raft(folder.path());
+    let dir = tempfile::tempdir().expect("failed to create temp dir");
+    let program = build_go_raft(dir.path());
     for seed in 1..=10 {
-        let sound = report(&go_log(&program, seed, "none"));
-        assert_eq!(sound.verdict, Verdict::Sound, "seed {seed}: {sound:?}");
-        let titles: Vec<_> = sound.sections.iter().map(|it| en(&it.title)).collect();
+        let clean = report(&run_go_raft(&program, seed, "none"));
+        assert_eq!(clean.verdict, Verdict::Clean, "seed {seed}: {clean:?}");
+        let titles: Vec<_> = clean.sections.iter().map(|it| en(&it.title)).collect();
         assert_eq!(titles, ["Where it stopped", "Checked"], "seed {seed}");
     }
     // Both bugs depend on timing. These seeds trigger them.
     for (bug, seed, rule) in [("old-votes-win", 13, "R9"), ("old-leader-sends", 60, "R7")] {
-        let found = broken(&go_log(&program, seed, bug));
+        let found = find_violation(&run_go_raft(&program, seed, bug));
         assert_eq!(found.map(|(rule, _)| rule), Some(rule), "{bug}");
     }
 }

@@ -2,7 +2,7 @@
 
 use log_check::{Report, Verdict};
 
-use super::support::{broken, en, lines, report, zh};
+use super::support::{dedent, en, find_violation, report, zh};
 
 /// Free-form debug output that describes two leaders in one term.
 const FREE_TEXT: &str = "
@@ -16,7 +16,7 @@ const FREE_TEXT: &str = "
 ";
 
 /// A correct election.
-const SOUND: &str = r#"
+const CLEAN_LOG: &str = r#"
 {"id":0,"life":"a","term":1,"vote":0,"leads":false,"commit":0,"last":0,"log":[[0,0]]}
 {"id":1,"life":"b","term":1,"vote":0,"leads":false,"commit":0,"last":0,"log":[[0,0]]}
 {"id":0,"life":"a","term":1,"vote":0,"leads":true,"commit":0,"last":0,"log":[[0,0]]}
@@ -25,7 +25,7 @@ const SOUND: &str = r#"
 /// Asserts that a report is inconclusive and recommends raftkit.
 fn assert_inconclusive(report: &Report) {
     assert_eq!(report.proof, None);
-    let is_unclear = matches!(report.verdict, Verdict::Unclear | Verdict::Nothing);
+    let is_unclear = matches!(report.verdict, Verdict::Inconclusive | Verdict::NoData);
     assert!(is_unclear, "{report:?}");
     let kit = report.kit.as_ref().map(en).unwrap_or_default();
     assert!(kit.contains("Run your own Raft"), "{report:?}");
@@ -35,7 +35,7 @@ fn assert_inconclusive(report: &Report) {
     );
 }
 
-fn unchecked(report: &Report) -> Vec<String> {
+fn unchecked_lines(report: &Report) -> Vec<String> {
     let mut sections = report.sections.iter();
     let section = sections.find(|section| en(&section.title) == "Not checked");
     section
@@ -45,11 +45,11 @@ fn unchecked(report: &Report) -> Vec<String> {
 
 #[test]
 fn free_text_recommends_raftkit() {
-    let report = report(&lines(FREE_TEXT));
-    assert_eq!(report.verdict, Verdict::Nothing);
+    let report = report(&dedent(FREE_TEXT));
+    assert_eq!(report.verdict, Verdict::NoData);
     assert_inconclusive(&report);
     // The tester's error line is still extracted for the symptom finder.
-    let reason = report.reason.expect("the tester says why");
+    let reason = report.reason.expect("expected a failure reason");
     assert_eq!(reason, "config.go:400: term 2 has 2 (>1) leaders");
     assert!(
         report
@@ -60,17 +60,17 @@ fn free_text_recommends_raftkit() {
 
 #[test]
 fn clean_report_summarizes_what_was_checked() {
-    let sound = report(&lines(SOUND));
-    assert_eq!((sound.verdict, sound.kit), (Verdict::Sound, None));
+    let clean = report(&dedent(CLEAN_LOG));
+    assert_eq!((clean.verdict, clean.kit), (Verdict::Clean, None));
     assert_eq!(
-        en(&sound.headline),
+        en(&clean.headline),
         "No violations found in what was checked: 2 servers, 1 term, 3 state lines"
     );
     let passed = "--- PASS: TestA (1.0s)\n";
-    let next = SOUND
+    let next = CLEAN_LOG
         .replace(":\"a\"", ":\"c\"")
         .replace(":\"b\"", ":\"d\"");
-    let two = report(&(lines(SOUND) + passed + &lines(&next) + passed));
+    let two = report(&(dedent(CLEAN_LOG) + passed + &dedent(&next) + passed));
     assert_eq!(
         en(&two.headline),
         "No violations found in what was checked: 2 tests, 4 servers, 2 terms, 6 state lines"
@@ -89,8 +89,8 @@ fn failed_test_makes_log_inconclusive() {
         "--- PASS: TestBasicAgree3B (5.01s)\n=== RUN   TestBackup3B\n--- FAIL: TestBackup3B (1s)",
         "  ... Passed --\nTest (3B): leader backs up ...\n--- FAIL: TestBackup3B (1s)",
     ] {
-        let report = report(&format!("{}{end}\n", lines(SOUND)));
-        assert_eq!(report.verdict, Verdict::Unclear, "{end}");
+        let report = report(&format!("{}{end}\n", dedent(CLEAN_LOG)));
+        assert_eq!(report.verdict, Verdict::Inconclusive, "{end}");
         assert_inconclusive(&report);
     }
 }
@@ -103,16 +103,16 @@ const NO_VOTES: &str = r#"
 
 #[test]
 fn two_leaders_without_votes_need_single_group_test() {
-    let open = report(&lines(NO_VOTES));
+    let open = report(&dedent(NO_VOTES));
     assert_inconclusive(&open);
-    let doubts = unchecked(&open);
+    let unchecked = unchecked_lines(&open);
     assert!(
-        doubts[0].contains("S0 and S1 are both leaders in term 2"),
-        "{doubts:?}"
+        unchecked[0].contains("S0 and S1 are both leaders in term 2"),
+        "{unchecked:?}"
     );
-    let lab = "Test (3A): initial election ...\n".to_owned() + &lines(NO_VOTES);
-    assert_eq!(broken(&lab), Some(("R1", vec![2, 3])));
-    let failed = lines(NO_VOTES) + "--- FAIL: TestInitialElection3A (5.01s)\n";
+    let lab = "Test (3A): initial election ...\n".to_owned() + &dedent(NO_VOTES);
+    assert_eq!(find_violation(&lab), Some(("R1", vec![2, 3])));
+    let failed = dedent(NO_VOTES) + "--- FAIL: TestInitialElection3A (5.01s)\n";
     assert_inconclusive(&report(&failed));
 }
 
@@ -120,7 +120,7 @@ fn two_leaders_without_votes_need_single_group_test() {
 fn unlabeled_tinykv_regions_are_not_a_violation() {
     // Both regions start at the same index and term but commit different entries. The leader of the
     // second region logs nothing.
-    let log = lines(
+    let log = dedent(
         r#"
         {"id":8,"life":"c","term":7,"vote":9,"commit":9,"last":9,"log":[[5,5],[6,7]]}
         {"id":1,"life":"a","term":6,"vote":1,"leads":true,"commit":8,"last":8,"log":[[5,5],[6,6]]}
@@ -137,20 +137,20 @@ fn unlabeled_tinykv_regions_are_not_a_violation() {
         line.replace('}', &format!(",\"group\":{region}}}")) + "\n"
     });
     let named = super::support::report(&named.collect::<String>());
-    assert_eq!((named.verdict, named.proof), (Verdict::Sound, None));
+    assert_eq!((named.verdict, named.proof), (Verdict::Clean, None));
 }
 
 #[test]
 fn multi_group_tests_are_not_checked() {
-    let report = report(&("Test: static shards ...\n".to_owned() + &lines(SOUND)));
+    let report = report(&("Test: static shards ...\n".to_owned() + &dedent(CLEAN_LOG)));
     assert_inconclusive(&report);
-    assert!(unchecked(&report)[0].contains("several Raft groups"));
+    assert!(unchecked_lines(&report)[0].contains("several Raft groups"));
 }
 
 #[test]
 fn parallel_tests_are_not_checked() {
     let [first, second, third] =
-        [0, 1, 2].map(|nth| lines(SOUND).lines().nth(nth).map(str::to_owned));
+        [0, 1, 2].map(|nth| dedent(CLEAN_LOG).lines().nth(nth).map(str::to_owned));
     let other = |line: &Option<String>| {
         line.as_deref()
             .unwrap_or_default()
@@ -167,28 +167,31 @@ fn parallel_tests_are_not_checked() {
     ]
     .join("\n");
     assert!(
-        broken(&lines).is_some(),
-        "nothing tells that there are two tests"
+        find_violation(&lines).is_some(),
+        "without test markers, the lines should count as one run"
     );
-    for begin in [
+    for header in [
         "=== RUN   TestA\n=== RUN   TestB\n",
         "=== RUN   TestA\n=== PAUSE TestA\n=== CONT  TestA\n",
         "Test (3A): initial election ...\nTest (3A): initial election ...\n",
     ] {
-        let report = report(&format!("{begin}{lines}\n"));
+        let report = report(&format!("{header}{lines}\n"));
         assert_inconclusive(&report);
-        assert!(unchecked(&report)[0].contains("two tests"), "{begin}");
+        assert!(
+            unchecked_lines(&report)[0].contains("two tests"),
+            "{header}"
+        );
     }
 }
 
 #[test]
 fn reports_lines_without_incarnation() {
-    let log = lines(SOUND)
+    let log = dedent(CLEAN_LOG)
         .replace("\"life\":\"a\",", "")
         .replace("\"life\":\"b\",", "");
     let report = report(&log);
     assert_inconclusive(&report);
-    let remarks = report.sections.last().expect("remarks");
+    let remarks = report.sections.last().expect("expected a remarks section");
     assert_eq!(
         remarks.lines.iter().map(en).collect::<Vec<_>>(),
         ["3 state lines have no `life` field and were not checked"]
@@ -197,7 +200,7 @@ fn reports_lines_without_incarnation() {
 
 /// Returns a test that contains a correct election, with unique incarnation IDs.
 fn test_run(nth: usize, result: &str) -> String {
-    let states = lines(SOUND).replace("\"life\":\"", &format!("\"life\":\"{nth}"));
+    let states = dedent(CLEAN_LOG).replace("\"life\":\"", &format!("\"life\":\"{nth}"));
     format!("=== RUN   Test{nth}\n{states}--- {result}: Test{nth} (1.0s)\n")
 }
 
@@ -211,27 +214,27 @@ fn skipped_test_is_not_listed_as_passed() {
         .map(en);
     let skipped = lines
         .find(|line| line.starts_with("Test1"))
-        .expect("listed");
+        .expect("skipped test should be listed");
     assert!(skipped.contains("no result"), "{skipped}");
 }
 
 #[test]
 fn tests_beyond_the_limit_make_the_log_inconclusive() {
     let passed: String = (0..500).map(|nth| test_run(nth, "PASS")).collect();
-    assert_eq!(report(&passed).verdict, Verdict::Sound);
+    assert_eq!(report(&passed).verdict, Verdict::Clean);
     assert_inconclusive(&report(&(passed + &test_run(500, "FAIL"))));
 }
 
 #[test]
 fn unchecked_test_makes_the_log_inconclusive() {
-    let shards = "Test: static shards ...\n".to_owned() + &lines(SOUND);
+    let shards = "Test: static shards ...\n".to_owned() + &dedent(CLEAN_LOG);
     assert_inconclusive(&report(&(test_run(0, "PASS") + &shards)));
 }
 
 #[test]
 fn unread_files_make_the_log_inconclusive() {
     let mut check = log_check::LogCheck::new();
-    for nth in 0..=log_check::FILES_MAX {
+    for nth in 0..=log_check::MAX_FILES {
         if check.start_file("raft.log") {
             check.read(test_run(nth, "PASS").as_bytes());
         }

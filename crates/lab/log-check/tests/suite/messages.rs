@@ -13,25 +13,25 @@ const SOURCES: [&str; 3] = [
     "crates/dev/cli/src/check_raft.rs",
 ];
 
-fn in_repository(path: &str) -> PathBuf {
+fn repo_path(path: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR"))
         .join("../../..")
         .join(path)
 }
 
 /// The content of a file, or of all files in a directory.
-fn read(path: &Path) -> String {
+fn read_recursively(path: &Path) -> String {
     match fs::read_dir(path) {
         Ok(entries) => entries
-            .map(|entry| read(&entry.expect("an entry").path()))
+            .map(|entry| read_recursively(&entry.expect("failed to read directory entry").path()))
             .collect(),
-        Err(_) => fs::read_to_string(path).expect("a readable file"),
+        Err(_) => fs::read_to_string(path).expect("failed to read file"),
     }
 }
 
 /// The variables of each message.
-fn variables(lang: Lang) -> BTreeMap<String, BTreeSet<String>> {
-    let file = read(&in_repository(&format!(
+fn message_variables(lang: Lang) -> BTreeMap<String, BTreeSet<String>> {
+    let file = read_recursively(&repo_path(&format!(
         "www/locales/checker.{}.ftl",
         lang.name()
     )));
@@ -52,19 +52,25 @@ fn variables(lang: Lang) -> BTreeMap<String, BTreeSet<String>> {
 #[test]
 fn all_languages_have_the_same_keys_and_variables() {
     for lang in Lang::ALL {
-        assert_eq!(variables(lang), variables(Lang::En), "{lang:?}");
+        assert_eq!(
+            message_variables(lang),
+            message_variables(Lang::En),
+            "{lang:?}"
+        );
     }
 }
 
 #[test]
 fn keys_in_the_code_match_the_fluent_file() {
-    let defined = variables(Lang::En);
+    let defined = message_variables(Lang::En);
     let defined: BTreeSet<&str> = defined.keys().map(String::as_str).collect();
     let prefixes: BTreeSet<_> = defined
         .iter()
         .filter_map(|key| key.split('-').next())
         .collect();
-    let code = SOURCES.map(|path| read(&in_repository(path))).concat();
+    let code = SOURCES
+        .map(|path| read_recursively(&repo_path(path)))
+        .concat();
     let is_key = |literal: &&str| {
         literal
             .split_once('-')

@@ -3,7 +3,7 @@
 use log_check::LoggedRun;
 use types::codec;
 
-use super::support::{broken, lines, report, what};
+use super::support::{dedent, find_violation, report, violation_title};
 
 /// An election whose votes prove that all three servers belong to one group.
 const ELECTION: &str = r#"
@@ -14,49 +14,52 @@ const ELECTION: &str = r#"
 "#;
 
 fn after_election(more: &str) -> String {
-    lines(ELECTION) + &lines(more)
+    dedent(ELECTION) + &dedent(more)
 }
 
 #[test]
 fn detects_two_leaders_in_one_term() {
     let log = after_election(r#"{"id":1,"life":1,"term":1,"leads":true}"#);
-    assert_eq!(broken(&log), Some(("R1", vec![4, 5])));
+    assert_eq!(find_violation(&log), Some(("R1", vec![4, 5])));
     // Without a connecting vote, the server may be in another group, as is common in TinyKV logs.
     let other = after_election(r#"{"id":7,"life":1,"term":1,"vote":7,"leads":true}"#);
-    assert_eq!(broken(&other), None);
+    assert_eq!(find_violation(&other), None);
 }
 
 #[test]
 fn detects_double_and_cleared_votes() {
     let twice = after_election(r#"{"id":1,"life":1,"term":1,"vote":2}"#);
-    assert_eq!(broken(&twice), Some(("R9", vec![2, 5])));
+    assert_eq!(find_violation(&twice), Some(("R9", vec![2, 5])));
     assert_eq!(
-        what(&twice),
+        violation_title(&twice),
         "S1 votes twice in term 1: for S0, then for S2"
     );
     let forgotten = after_election(r#"{"id":1,"life":1,"term":1,"vote":-1}"#);
     assert_eq!(
-        what(&forgotten),
+        violation_title(&forgotten),
         "S1 voted for S0 in term 1 but loses that vote in the same term"
     );
     // A new term allows a new vote, and after a restart the persisted vote is unknown.
     let next = after_election(r#"{"id":1,"life":1,"term":2,"vote":2}"#);
-    assert_eq!(broken(&next), None);
+    assert_eq!(find_violation(&next), None);
     let restart = after_election(r#"{"id":1,"life":2,"term":1,"vote":2}"#);
-    assert_eq!(broken(&restart), None);
+    assert_eq!(find_violation(&restart), None);
 }
 
 #[test]
 fn detects_leader_that_voted_for_another() {
     let log = after_election(r#"{"id":2,"life":1,"term":1,"leads":true}"#);
-    assert_eq!(what(&log), "S0 and S2 are both leaders in term 1");
+    assert_eq!(
+        violation_title(&log),
+        "S0 and S2 are both leaders in term 1"
+    );
     let log = after_election(
         r#"{"id":2,"life":1,"term":2,"vote":1}
            {"id":2,"life":1,"term":2,"leads":true}"#,
     );
-    assert_eq!(broken(&log), Some(("R9", vec![5, 6])));
+    assert_eq!(find_violation(&log), Some(("R9", vec![5, 6])));
     assert_eq!(
-        what(&log),
+        violation_title(&log),
         "S2 is leader in term 2 but voted for S1 in that term"
     );
 }
@@ -67,8 +70,12 @@ fn detects_leader_truncating_its_log() {
         r#"{"id":0,"life":1,"term":3,"leads":true,"commit":1,"last":6,"log":[[0,0],[1,1],[4,3]]}
            {"id":0,"life":1,"term":3,"leads":true,"commit":1,"last":5,"log":[[0,0],[1,1],[4,3]]}"#,
     );
-    assert_eq!(broken(&log), Some(("R2", vec![5, 6])));
-    assert!(what(&log).contains("its own entry 6"), "{}", what(&log));
+    assert_eq!(find_violation(&log), Some(("R2", vec![5, 6])));
+    assert!(
+        violation_title(&log).contains("its own entry 6"),
+        "{}",
+        violation_title(&log)
+    );
 }
 
 #[test]
@@ -77,13 +84,13 @@ fn detects_term_starting_at_two_indexes() {
         r#"{"id":0,"life":1,"term":3,"leads":true,"commit":1,"last":6,"log":[[0,0],[1,1],[4,3]]}
            {"id":1,"life":1,"term":3,"leads":false,"commit":1,"last":6,"log":[[0,0],[1,1],[6,3]]}"#,
     );
-    assert_eq!(broken(&log), Some(("R3", vec![5, 6])));
+    assert_eq!(find_violation(&log), Some(("R3", vec![5, 6])));
     // After a snapshot, the entry before the log may be a placeholder of any term.
     let snapshot = after_election(
         r#"{"id":0,"life":1,"term":3,"leads":true,"commit":1,"last":6,"log":[[0,0],[1,1],[4,3]]}
            {"id":1,"life":1,"term":3,"leads":false,"commit":5,"last":6,"log":[[5,0],[6,3]]}"#,
     );
-    assert_eq!(broken(&snapshot), None);
+    assert_eq!(find_violation(&snapshot), None);
 }
 
 #[test]
@@ -92,11 +99,11 @@ fn detects_leader_missing_committed_entry() {
         r#"{"id":0,"life":1,"term":1,"leads":true,"commit":3,"last":3,"log":[[0,0],[1,1]]}
            {"id":1,"life":1,"term":2,"leads":true,"commit":1,"last":2,"log":[[0,0],[1,1]]}"#,
     );
-    assert_eq!(broken(&log), Some(("R4", vec![5, 6])));
+    assert_eq!(find_violation(&log), Some(("R4", vec![5, 6])));
     assert!(
-        what(&log).starts_with("S1 is leader in term 2 but is missing entry 3"),
+        violation_title(&log).starts_with("S1 is leader in term 2 but is missing entry 3"),
         "{}",
-        what(&log)
+        violation_title(&log)
     );
 }
 
@@ -106,18 +113,21 @@ fn detects_changed_or_lost_committed_entries() {
         r#"{"id":1,"life":1,"term":3,"commit":4,"last":4,"log":[[0,0],[1,1],[3,2]]}
            {"id":2,"life":1,"term":3,"commit":3,"last":4,"log":[[0,0],[1,1]]}"#,
     );
-    assert_eq!(broken(&log), Some(("R7", vec![5, 6])));
+    assert_eq!(find_violation(&log), Some(("R7", vec![5, 6])));
     let lost = after_election(
         r#"{"id":1,"life":1,"term":3,"commit":5,"last":5,"log":[[0,0],[1,1],[3,2]]}
            {"id":1,"life":1,"term":3,"commit":5,"last":4,"log":[[0,0],[1,1],[3,2]]}"#,
     );
-    assert_eq!(what(&lost), "S1 loses entry 5, which it had committed");
+    assert_eq!(
+        violation_title(&lost),
+        "S1 loses entry 5, which it had committed"
+    );
     let replaced = after_election(
         r#"{"id":1,"life":1,"term":3,"commit":4,"last":4,"log":[[0,0],[1,1],[3,2]]}
            {"id":1,"life":1,"term":4,"commit":4,"last":4,"log":[[0,0],[1,1],[3,3]]}"#,
     );
     assert_eq!(
-        what(&replaced),
+        violation_title(&replaced),
         "S1 overwrites committed entry 3 (term 2) with an entry from term 3"
     );
 }
@@ -125,7 +135,9 @@ fn detects_changed_or_lost_committed_entries() {
 #[test]
 fn demo_matches_violation() {
     let bug = |lines: &str| {
-        let proof = report(&after_election(lines)).proof.expect("a broken rule");
+        let proof = report(&after_election(lines))
+            .proof
+            .expect("expected a violation");
         proof.demos[0].bug.clone()
     };
     let votes_of_others = bug(r#"{"id":2,"life":1,"term":2,"vote":1}
@@ -147,24 +159,24 @@ fn detects_commit_of_old_term_entry() {
         r#"{"id":0,"life":1,"term":4,"leads":true,"commit":1,"last":3,"log":[[0,0],[1,1],[2,2]]}
            {"id":0,"life":1,"term":4,"leads":true,"commit":2,"last":3,"log":[[0,0],[1,1],[2,2]]}"#,
     );
-    assert_eq!(broken(&log), Some(("R11", vec![5, 6])));
+    assert_eq!(find_violation(&log), Some(("R11", vec![5, 6])));
 }
 
 #[test]
 fn detects_decreasing_term_and_commit_index() {
     let log = after_election(r#"{"id":0,"life":1,"term":0,"leads":true,"commit":0}"#);
-    assert_eq!(broken(&log), Some(("R8", vec![4, 5])));
+    assert_eq!(find_violation(&log), Some(("R8", vec![4, 5])));
     let commit = after_election(
         r#"{"id":1,"life":1,"term":1,"commit":5,"last":9,"log":[[0,0],[1,1]]}
            {"id":1,"life":1,"term":1,"commit":3,"last":9,"log":[[0,0],[1,1]]}"#,
     );
-    assert_eq!(broken(&commit), Some(("R8", vec![5, 6])));
+    assert_eq!(find_violation(&commit), Some(("R8", vec![5, 6])));
     // Go may reuse the old server's address after a restart.
     let restart = after_election(
         r#"{"id":1,"life":1,"term":1,"commit":5,"last":9,"log":[[0,0],[1,1]]}
            {"id":1,"life":1,"term":1,"commit":0,"last":9,"log":[[0,0],[1,1]]}"#,
     );
-    assert_eq!(broken(&restart), None);
+    assert_eq!(find_violation(&restart), None);
 }
 
 #[test]
@@ -173,12 +185,12 @@ fn detects_commit_or_applied_index_out_of_range() {
         r#"{"id":1,"life":1,"term":1,"commit":2,"last":3,"log":[[0,0],[1,1]]}
            {"id":1,"life":1,"term":1,"commit":5,"last":3,"log":[[0,0],[1,1]]}"#,
     );
-    assert_eq!(broken(&log), Some(("R10", vec![5, 6])));
+    assert_eq!(find_violation(&log), Some(("R10", vec![5, 6])));
     let applied = after_election(
         r#"{"id":1,"life":1,"term":1,"commit":2,"applied":2,"last":3,"log":[[0,0],[1,1]]}
            {"id":1,"life":1,"term":1,"commit":2,"applied":3,"last":3,"log":[[0,0],[1,1]]}"#,
     );
-    assert_eq!(broken(&applied), Some(("R10", vec![5, 6])));
+    assert_eq!(find_violation(&applied), Some(("R10", vec![5, 6])));
 }
 
 #[test]
@@ -187,7 +199,7 @@ fn detects_state_machine_divergence() {
         r#"{"id":1,"life":1,"term":1,"commit":2,"applied":2,"sum":"ab"}
            {"id":2,"life":1,"term":1,"commit":2,"applied":2,"sum":"ac"}"#,
     );
-    assert_eq!(broken(&log), Some(("R5", vec![5, 6])));
+    assert_eq!(find_violation(&log), Some(("R5", vec![5, 6])));
 }
 
 #[test]
@@ -198,12 +210,12 @@ fn allows_snapshot_relative_indexes() {
            {"id":0,"life":1,"term":3,"leads":true,"commit":10,"last":14,"log":[[0,3]]}
            {"id":1,"life":1,"term":3,"commit":10,"last":24,"log":[[0,0],[1,1],[8,3]]}"#,
     );
-    assert_eq!(broken(&log), None);
+    assert_eq!(find_violation(&log), None);
     let placeholder = after_election(
         r#"{"id":0,"life":1,"term":1,"leads":true,"commit":10,"last":24,"log":[[0,0],[1,1]]}
            {"id":0,"life":1,"term":1,"leads":true,"commit":10,"last":14,"log":[[0,0],[1,1]]}"#,
     );
-    assert_eq!(broken(&placeholder), None);
+    assert_eq!(find_violation(&placeholder), None);
 }
 
 #[test]
@@ -215,27 +227,27 @@ fn tests_in_one_file_are_checked_separately() {
         .replace("\"id\":0", "\"id\":9")
         .replace("\"id\":1", "\"id\":0");
     let next = next.replace("\"id\":9", "\"id\":1");
-    let log = |between: &str| lines(ELECTION) + between + &lines(&next);
+    let log = |between: &str| dedent(ELECTION) + between + &dedent(&next);
     for between in [
         "xx  ... Passed --   3.1  3   58   16304    0\n",
         "--- FAIL: TestInitialElection3A (5.01s)\n",
         "=== RUN   TestReElection3A\n",
         "ok  \tlab/raft\t3.1s\n",
     ] {
-        assert_eq!(broken(&log(between)), None, "{between}");
+        assert_eq!(find_violation(&log(between)), None, "{between}");
     }
     // A stopped server keeps logging.
-    let late = log("  ... Passed --\n") + &lines(r#"{"id":0,"life":1,"term":1,"leads":true}"#);
-    assert_eq!(broken(&late), None);
+    let late = log("  ... Passed --\n") + &dedent(r#"{"id":0,"life":1,"term":1,"leads":true}"#);
+    assert_eq!(find_violation(&late), None);
 }
 
 #[test]
 fn new_run_starts_when_all_servers_are_empty() {
-    let blank = |life: u32| {
+    let blank = |incarnation: u32| {
         (0..3).map(move |id| {
             format!(
-                "{{\"id\":{id},\"life\":{life},\"term\":0,\"vote\":-1,\"leads\":false,\"commit\":0,\
-                 \"last\":0,\"log\":[[0,0]]}}\n"
+                "{{\"id\":{id},\"life\":{incarnation},\"term\":0,\"vote\":-1,\"leads\":false,\
+                 \"commit\":0,\"last\":0,\"log\":[[0,0]]}}\n"
             )
         })
     };
@@ -246,8 +258,8 @@ fn new_run_starts_when_all_servers_are_empty() {
         "\"id\":0,\"life\":2,\"term\":1,\"vote\":2,\"leads\":true",
         "\"id\":2,\"life\":2,\"term\":1,\"vote\":2,\"leads\":true",
     );
-    let log = lines(ELECTION) + &blank(2).collect::<String>() + &lines(&second);
-    assert_eq!(broken(&log), None);
+    let log = dedent(ELECTION) + &blank(2).collect::<String>() + &dedent(&second);
+    assert_eq!(find_violation(&log), None);
 }
 
 #[test]
@@ -256,7 +268,7 @@ fn duplicate_server_names_are_not_a_violation() {
         {"id":0,"life":8,"term":1,"vote":1,"leads":false,"commit":0,"last":0,"log":[[0,0]]}
         {"id":1,"life":8,"term":1,"vote":1,"leads":true,"commit":0,"last":0,"log":[[0,0]]}
         {"id":1,"life":1,"term":1,"vote":0,"leads":false,"commit":1,"last":1,"log":[[0,0],[1,1]]}"#;
-    assert_eq!(broken(&after_election(other)), None);
+    assert_eq!(find_violation(&after_election(other)), None);
 }
 
 #[test]
@@ -266,14 +278,14 @@ fn allows_vote_left_over_from_previous_term() {
         r#"{"id":1,"life":1,"term":2,"vote":0}
            {"id":1,"life":1,"term":2,"vote":2}"#,
     );
-    assert_eq!(broken(&log), None);
-    let twice = log + &lines(r#"{"id":1,"life":1,"term":2,"vote":0}"#);
-    assert_eq!(broken(&twice), Some(("R9", vec![6, 7])));
+    assert_eq!(find_violation(&log), None);
+    let twice = log + &dedent(r#"{"id":1,"life":1,"term":2,"vote":0}"#);
+    assert_eq!(find_violation(&twice), Some(("R9", vec![6, 7])));
 }
 
 #[test]
 fn converts_run_to_trace_with_proof_moments() {
-    let log = lines(
+    let log = dedent(
         r#"{"us":10,"id":0,"life":1,"term":1,"vote":0,"leads":true,"last":2,"log":[[0,0],[1,1]]}
            {"us":20,"id":1,"life":1,"term":1,"vote":0,"last":1,"log":[[0,0],[1,1]]}
            {"us":30,"id":2,"life":1,"term":2,"vote":1,"last":1,"log":[[0,0],[1,1]]}
@@ -305,7 +317,7 @@ fn lines_without_timestamps_are_one_ms_apart() {
 
 #[test]
 fn numbers_named_servers_and_rebases_timestamps() {
-    let run = logged_run(&lines(
+    let run = logged_run(&dedent(
         r#"{"us":1700000000000000,"id":"b","life":1,"term":1,"vote":"b"}
            {"us":1700000000000007,"id":"a","life":1,"term":1,"vote":"b"}"#,
     ));
@@ -315,5 +327,5 @@ fn numbers_named_servers_and_rebases_timestamps() {
 }
 
 fn logged_run(log: &str) -> LoggedRun {
-    codec::decode(&report(log).run.expect("a run")).expect("a readable run")
+    codec::decode(&report(log).run.expect("report should have a run")).expect("run should decode")
 }

@@ -4,19 +4,19 @@ use i18n::{Lang, Message};
 use log_check::{LogCheck, Place, Report};
 
 /// Strips indentation and blank lines from a multiline literal.
-pub(crate) fn lines(text: &str) -> String {
+pub(crate) fn dedent(text: &str) -> String {
     let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
     lines.map(|line| format!("{line}\n")).collect()
 }
 
 /// The English text of a message.
 pub(crate) fn en(message: &Message) -> String {
-    log_check::locale(Lang::En).say(message)
+    log_check::locale(Lang::En).translate(message)
 }
 
 /// The Chinese text of a message.
 pub(crate) fn zh(message: &Message) -> String {
-    log_check::locale(Lang::Zh).say(message)
+    log_check::locale(Lang::Zh).translate(message)
 }
 
 /// Checks a single file and returns the report.
@@ -28,7 +28,7 @@ pub(crate) fn report_on_bytes(log: &[u8]) -> Report {
     }
     check.finish_file();
     check.report(&mut |place: Place| {
-        let from = usize::try_from(place.at).expect("a short text");
+        let from = usize::try_from(place.at).expect("offset should fit in usize");
         log[from..from + place.length as usize].to_vec()
     })
 }
@@ -38,7 +38,7 @@ pub(crate) fn report(log: &str) -> Report {
 }
 
 /// Returns the violated invariant and the line numbers that prove it.
-pub(crate) fn broken(log: &str) -> Option<(&'static str, Vec<u32>)> {
+pub(crate) fn find_violation(log: &str) -> Option<(&'static str, Vec<u32>)> {
     let proof = report(log).proof?;
     let names = [
         "", "R1", "R2", "R3", "R4", "R5", "R6", "R7", "R8", "R9", "R10", "R11",
@@ -49,7 +49,7 @@ pub(crate) fn broken(log: &str) -> Option<(&'static str, Vec<u32>)> {
 }
 
 /// Returns the English description of the violation.
-pub(crate) fn what(log: &str) -> String {
+pub(crate) fn violation_title(log: &str) -> String {
     let proof = report(log).proof;
     proof.map(|proof| en(&proof.what)).unwrap_or_default()
 }

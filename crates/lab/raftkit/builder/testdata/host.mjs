@@ -1,11 +1,11 @@
-// Runs tests of a raft.wasm in virtual time, and prints the trace between the lines of the tests:
+// Runs the tests in a raft.wasm in virtual time, and prints the trace along with their output:
 //
 //   node host.mjs raft.wasm PATTERN SEED NAME=VALUE…
 //
-// A setting such as "@1500=crash 2" is an order after 1500 virtual milliseconds, and "@9000=end" ends
-// the run.
+// A setting such as "@1500=crash 2" sends a command after 1500 virtual milliseconds, and
+// "@9000=end" ends the run.
 //
-// It is as small as it can be. The page and `cargo xtask check-raft` have a host of their own.
+// This is a minimal host for tests. The page and `cargo xtask check-raft` use crates/lab/wasi-host.
 import { readFileSync } from 'node:fs';
 
 const [file, pattern, seed, ...given] = process.argv.slice(2);
@@ -13,12 +13,12 @@ const settings = given.filter((setting) => !setting.startsWith('@'));
 const orders = given
   .filter((setting) => setting.startsWith('@'))
   .map((setting) => /^@(\d+)=(.*)$/s.exec(setting).slice(1));
-const NO_SUCH_CALL = 52;
-const BAD_FILE = 8;
-const MISSING = 44;
+const ENOSYS = 52;
+const EBADF = 8;
+const ENOENT = 44;
 const EPOCH_NS = 1_700_000_000_000_000_000n;
 
-/** The program has ended itself. */
+/** Thrown when the program exits. */
 class Exit extends Error {
   constructor(code) {
     super(`exit ${code}`);
@@ -33,7 +33,7 @@ let rest = '';
 let input = '';
 let memory;
 
-function next() {
+function nextRandom() {
   random ^= random << 13;
   random ^= random >>> 17;
   random ^= random << 5;
@@ -78,11 +78,11 @@ const wasi = {
     return 0;
   },
   random_get: (at, length) => {
-    for (const i of bytes(at, length).keys()) bytes(at, length)[i] = next();
+    for (const i of bytes(at, length).keys()) bytes(at, length)[i] = nextRandom();
     return 0;
   },
-  // Everybody sleeps: time jumps to the first timer.
-  poll_oneoff: (subscriptions, events, count, told) => {
+  // All goroutines are asleep, so advance the clock to the earliest timer.
+  poll_oneoff: (subscriptions, events, count, eventCount) => {
     let wait = Infinity;
     for (let i = 0; i < count; i++) {
       const timeout = Number(view().getBigUint64(subscriptions + 48 * i + 24, true));
@@ -90,8 +90,8 @@ const wasi = {
       bytes(events + 32 * i, 32).fill(0);
       bytes(events + 32 * i, 8).set(bytes(subscriptions + 48 * i, 8));
     }
-    if (wait !== Infinity) now += wait + (next() % 50_000);
-    view().setUint32(told, count, true);
+    if (wait !== Infinity) now += wait + (nextRandom() % 50_000);
+    view().setUint32(eventCount, count, true);
     return 0;
   },
   fd_write: (fd, vectors, count, written) => {
@@ -116,11 +116,11 @@ const wasi = {
   },
   fd_fdstat_get: (fd, at) => {
     bytes(at, 24).fill(0);
-    return fd > 2 ? BAD_FILE : 0;
+    return fd > 2 ? EBADF : 0;
   },
-  // There are folders, but no files.
+  // The file system supports directories but not files.
   fd_prestat_get: (fd, at) => {
-    if (fd !== 3) return BAD_FILE;
+    if (fd !== 3) return EBADF;
     view().setUint32(at, 0, true);
     view().setUint32(at + 4, 1, true);
     return 0;
@@ -130,7 +130,7 @@ const wasi = {
     return 0;
   },
   path_create_directory: () => 0,
-  path_filestat_get: () => MISSING,
+  path_filestat_get: () => ENOENT,
   sched_yield: () => 0,
   proc_exit: (code) => {
     throw new Exit(code);
@@ -152,7 +152,7 @@ const raftkit = {
 const module = new WebAssembly.Module(readFileSync(file));
 const imports = { wasi_snapshot_preview1: {}, raftkit };
 for (const { module: from, name } of WebAssembly.Module.imports(module)) {
-  if (from !== 'raftkit') imports[from][name] = wasi[name] ?? (() => NO_SUCH_CALL);
+  if (from !== 'raftkit') imports[from][name] = wasi[name] ?? (() => ENOSYS);
 }
 const { exports } = new WebAssembly.Instance(module, imports);
 memory = exports.memory;

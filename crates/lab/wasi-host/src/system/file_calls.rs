@@ -1,15 +1,15 @@
 //! WASI calls for the standard streams and the in-memory file system.
 
-use super::{LIST_MAX, System, length};
+use super::{MAX_LIST_LEN, System, length_u32};
 use crate::files::{FileError, Stat};
 use crate::memory::Memory;
 
 type Result = std::result::Result<(), FileError>;
 
 /// File descriptors of standard output and standard error.
-const OUTPUTS: [u32; 2] = [1, 2];
-/// File descriptor of standard input; see [`System::give`].
-const INPUT: u32 = 0;
+const OUTPUT_FDS: [u32; 2] = [1, 2];
+/// File descriptor of standard input; see [`System::push_stdin`].
+const STDIN_FD: u32 = 0;
 /// File descriptor of `/`, the only preopened directory.
 const ROOT: u32 = 3;
 
@@ -28,15 +28,15 @@ impl System {
         memory: &mut impl Memory,
         file: u32,
         list: [u32; 2],
-        told: u32,
+        result_ptr: u32,
     ) -> Result {
-        let Some(nth) = OUTPUTS.iter().position(|output| *output == file) else {
-            return self.write_file(memory, file, list, None, told);
+        let Some(nth) = OUTPUT_FDS.iter().position(|output| *output == file) else {
+            return self.write_file(memory, file, list, None, result_ptr);
         };
         let mut bytes = std::mem::take(&mut self.partial[nth]);
         let before = bytes.len();
         let gathered = gather(memory, list, &mut bytes);
-        memory.write_u32(told, length(bytes.len() - before));
+        memory.write_u32(result_ptr, length_u32(bytes.len() - before));
         let whole = bytes.iter().rposition(|byte| *byte == b'\n');
         let rest = bytes.split_off(whole.map_or(0, |last| last + 1));
         self.print(&bytes);
@@ -51,9 +51,9 @@ impl System {
         file: u32,
         list: [u32; 2],
         at: u64,
-        told: u32,
+        result_ptr: u32,
     ) -> Result {
-        self.write_file(memory, file, list, Some(at), told)
+        self.write_file(memory, file, list, Some(at), result_ptr)
     }
 
     fn write_file(
@@ -62,12 +62,12 @@ impl System {
         file: u32,
         list: [u32; 2],
         at: Option<u64>,
-        told: u32,
+        result_ptr: u32,
     ) -> Result {
         let mut bytes = Vec::new();
         gather(memory, list, &mut bytes)?;
         self.files.write(file, at, &bytes, self.time_of_day())?;
-        memory.write_u32(told, length(bytes.len()));
+        memory.write_u32(result_ptr, length_u32(bytes.len()));
         Ok(())
     }
 
@@ -77,16 +77,16 @@ impl System {
         memory: &mut impl Memory,
         file: u32,
         list: [u32; 2],
-        told: u32,
+        result_ptr: u32,
     ) -> Result {
-        if file == INPUT {
-            let parts = parts(memory, list)?;
-            let size = size_of(&parts).min(self.input.len());
+        if file == STDIN_FD {
+            let parts = read_iovecs(memory, list)?;
+            let size = total_size(&parts).min(self.input.len());
             let bytes: Vec<u8> = self.input.drain(..size).collect();
-            scatter(memory, parts, &bytes, told);
+            scatter(memory, parts, &bytes, result_ptr);
             return Ok(());
         }
-        self.read_file(memory, file, list, None, told)
+        self.read_file(memory, file, list, None, result_ptr)
     }
 
     /// Reads at offset `at` without changing the file offset.
@@ -96,9 +96,9 @@ impl System {
         file: u32,
         list: [u32; 2],
         at: u64,
-        told: u32,
+        result_ptr: u32,
     ) -> Result {
-        self.read_file(memory, file, list, Some(at), told)
+        self.read_file(memory, file, list, Some(at), result_ptr)
     }
 
     fn read_file(
@@ -107,24 +107,24 @@ impl System {
         file: u32,
         list: [u32; 2],
         at: Option<u64>,
-        told: u32,
+        result_ptr: u32,
     ) -> Result {
-        let parts = parts(memory, list)?;
-        let bytes = self.files.read(file, at, size_of(&parts))?;
-        scatter(memory, parts, bytes, told);
+        let parts = read_iovecs(memory, list)?;
+        let bytes = self.files.read(file, at, total_size(&parts))?;
+        scatter(memory, parts, bytes, result_ptr);
         Ok(())
     }
 
-    /// Sets the file offset and stores the new offset at address `told`.
+    /// Sets the file offset and stores the new offset at address `result_ptr`.
     pub fn fd_seek(
         &mut self,
         memory: &mut impl Memory,
         file: u32,
         offset: i64,
         from: u32,
-        told: u32,
+        result_ptr: u32,
     ) -> Result {
-        memory.write_u64(told, self.files.seek(file, offset, from)?);
+        memory.write_u64(result_ptr, self.files.seek(file, offset, from)?);
         Ok(())
     }
 
@@ -145,7 +145,7 @@ impl System {
     pub fn fd_fdstat_get(&self, memory: &mut impl Memory, file: u32, at: u32) -> Result {
         let kind = match file {
             0..ROOT => DEVICE,
-            _ => kind(&self.files.stat_open(file)?),
+            _ => file_type(&self.files.stat_open(file)?),
         };
         memory.write(at, &[0; 24]);
         memory.write(at, &[kind]);
@@ -172,30 +172,30 @@ impl System {
     pub fn fd_readdir(
         &self,
         memory: &mut impl Memory,
-        folder: u32,
-        space: [u32; 2],
+        dir: u32,
+        buffer: [u32; 2],
         after: u64,
-        told: u32,
+        result_ptr: u32,
     ) -> Result {
-        let [at, size] = space;
+        let [at, size] = buffer;
         let size = size as usize;
         let mut bytes = Vec::new();
-        for (name, node) in self.files.list(folder, after)? {
+        for (name, node) in self.files.list(dir, after)? {
             if bytes.len() >= size {
                 break;
             }
             let mut entry = [0; ENTRY_SIZE];
             entry[..4].copy_from_slice(&node.number.to_le_bytes());
             entry[8..12].copy_from_slice(&node.number.to_le_bytes());
-            entry[16..20].copy_from_slice(&length(name.len()).to_le_bytes());
-            entry[20] = if node.is_folder { DIRECTORY } else { FILE };
+            entry[16..20].copy_from_slice(&length_u32(name.len()).to_le_bytes());
+            entry[20] = if node.is_dir { DIRECTORY } else { FILE };
             bytes.extend(entry);
             bytes.extend(name);
         }
         // The last entry may be truncated, in which case the program requests it again.
         bytes.truncate(size);
         memory.write(at, &bytes);
-        memory.write_u32(told, length(bytes.len()));
+        memory.write_u32(result_ptr, length_u32(bytes.len()));
         Ok(())
     }
 
@@ -218,28 +218,28 @@ impl System {
     pub fn path_filestat_get(
         &self,
         memory: &mut impl Memory,
-        folder: u32,
+        dir: u32,
         name: [u32; 2],
         at: u32,
     ) -> Result {
-        let stat = self.files.stat(&self.path(memory, folder, name)?)?;
+        let stat = self.files.stat(&self.path(memory, dir, name)?)?;
         memory.write(at, &[0; 64]);
         write_stat(memory, at, &stat);
         Ok(())
     }
 
-    /// Opens a path and stores the file descriptor at address `told`. `flags` holds the WASI
+    /// Opens a path and stores the file descriptor at address `result_ptr`. `flags` holds the WASI
     /// `oflags` and `fdflags`.
     pub fn path_open(
         &mut self,
         memory: &mut impl Memory,
-        folder: u32,
+        dir: u32,
         name: [u32; 2],
         flags: [u32; 2],
-        told: u32,
+        result_ptr: u32,
     ) -> Result {
-        let path = self.path(memory, folder, name)?;
-        memory.write_u32(told, self.files.open(path, flags[0], flags[1])?);
+        let path = self.path(memory, dir, name)?;
+        memory.write_u32(result_ptr, self.files.open(path, flags[0], flags[1])?);
         Ok(())
     }
 
@@ -247,23 +247,23 @@ impl System {
     pub fn path_create_directory(
         &mut self,
         memory: &impl Memory,
-        folder: u32,
+        dir: u32,
         name: [u32; 2],
     ) -> Result {
-        let path = self.path(memory, folder, name)?;
+        let path = self.path(memory, dir, name)?;
         self.files.create_dir(path)
     }
 
-    /// Implements `path_unlink_file`, or `path_remove_directory` if `is_folder` is set.
+    /// Implements `path_unlink_file`, or `path_remove_directory` if `is_dir` is set.
     pub fn path_remove(
         &mut self,
         memory: &impl Memory,
-        folder: u32,
+        dir: u32,
         name: [u32; 2],
-        is_folder: bool,
+        is_dir: bool,
     ) -> Result {
-        let path = self.path(memory, folder, name)?;
-        self.files.remove(&path, is_folder)
+        let path = self.path(memory, dir, name)?;
+        self.files.remove(&path, is_dir)
     }
 
     /// Renames a file or directory. Each name is relative to its own directory descriptor.
@@ -282,23 +282,23 @@ impl System {
     fn path(
         &self,
         memory: &impl Memory,
-        folder: u32,
+        dir: u32,
         name: [u32; 2],
     ) -> std::result::Result<Vec<u8>, FileError> {
         let [at, size] = name;
         let mut name = Vec::new();
         memory.read(at, size, &mut name);
-        self.files.path(folder, &name)
+        self.files.path(dir, &name)
     }
 }
 
-fn kind(stat: &Stat) -> u8 {
-    if stat.node.is_folder { DIRECTORY } else { FILE }
+fn file_type(stat: &Stat) -> u8 {
+    if stat.node.is_dir { DIRECTORY } else { FILE }
 }
 
 fn write_stat(memory: &mut impl Memory, at: u32, stat: &Stat) {
     memory.write_u32(at.wrapping_add(8), stat.node.number);
-    memory.write(at.wrapping_add(16), &[kind(stat)]);
+    memory.write(at.wrapping_add(16), &[file_type(stat)]);
     memory.write_u32(at.wrapping_add(24), 1);
     memory.write_u64(at.wrapping_add(32), stat.size);
     for time in [40, 48, 56] {
@@ -308,16 +308,19 @@ fn write_stat(memory: &mut impl Memory, at: u32, stat: &Stat) {
 
 /// Reads an `iovec` array as pairs of address and length. Fails if their total length exceeds the
 /// memory size.
-fn parts(memory: &impl Memory, list: [u32; 2]) -> std::result::Result<Vec<[u32; 2]>, FileError> {
+fn read_iovecs(
+    memory: &impl Memory,
+    list: [u32; 2],
+) -> std::result::Result<Vec<[u32; 2]>, FileError> {
     let [at, count] = list;
-    if count > LIST_MAX {
+    if count > MAX_LIST_LEN {
         return Err(FileError::Invalid);
     }
-    let place = |nth: u32| at.wrapping_add(8 * nth);
+    let address = |nth: u32| at.wrapping_add(8 * nth);
     let part = |nth| {
         [
-            memory.read_u32(place(nth)),
-            memory.read_u32(place(nth).wrapping_add(4)),
+            memory.read_u32(address(nth)),
+            memory.read_u32(address(nth).wrapping_add(4)),
         ]
     };
     let parts: Vec<[u32; 2]> = (0..count).map(part).collect();
@@ -328,13 +331,13 @@ fn parts(memory: &impl Memory, list: [u32; 2]) -> std::result::Result<Vec<[u32; 
     }
 }
 
-fn size_of(parts: &[[u32; 2]]) -> usize {
+fn total_size(parts: &[[u32; 2]]) -> usize {
     parts.iter().map(|[_, size]| *size as usize).sum()
 }
 
-/// Copies `bytes` into the buffers and stores the byte count at address `told`.
-fn scatter(memory: &mut impl Memory, parts: Vec<[u32; 2]>, mut bytes: &[u8], told: u32) {
-    memory.write_u32(told, length(bytes.len()));
+/// Copies `bytes` into the buffers and stores the byte count at address `result_ptr`.
+fn scatter(memory: &mut impl Memory, parts: Vec<[u32; 2]>, mut bytes: &[u8], result_ptr: u32) {
+    memory.write_u32(result_ptr, length_u32(bytes.len()));
     for [to, size] in parts {
         let (part, rest) = bytes.split_at(bytes.len().min(size as usize));
         memory.write(to, part);
@@ -344,7 +347,7 @@ fn scatter(memory: &mut impl Memory, parts: Vec<[u32; 2]>, mut bytes: &[u8], tol
 
 /// Appends the contents of the buffers in an `iovec` array to `bytes`.
 fn gather(memory: &impl Memory, list: [u32; 2], bytes: &mut Vec<u8>) -> Result {
-    for [at, size] in parts(memory, list)? {
+    for [at, size] in read_iovecs(memory, list)? {
         memory.read(at, size, bytes);
     }
     Ok(())
@@ -360,7 +363,7 @@ mod tests {
     /// Writes a name to memory and returns its address and length.
     fn name(memory: &mut Vec<u8>, name: &str) -> [u32; 2] {
         memory.write(NAME, name.as_bytes());
-        [NAME, length(name.len())]
+        [NAME, length_u32(name.len())]
     }
 
     fn open(system: &mut System, memory: &mut Vec<u8>, path: &str, flags: u32) -> u32 {
@@ -371,7 +374,7 @@ mod tests {
     }
 
     /// Writes a one-element `iovec` array to memory.
-    fn part(memory: &mut Vec<u8>, at: u32, size: u32) -> [u32; 2] {
+    fn write_iovec(memory: &mut Vec<u8>, at: u32, size: u32) -> [u32; 2] {
         memory.write_u32(16, at);
         memory.write_u32(20, size);
         [16, 1]
@@ -380,10 +383,10 @@ mod tests {
     #[test]
     fn stdin_is_consumed_by_reads() {
         let (mut system, mut memory) = system();
-        system.give(b"crash 1\n");
+        system.push_stdin(b"crash 1\n");
         let mut read = |size| {
-            let list = part(&mut memory, 200, size);
-            assert_eq!(system.fd_read(&mut memory, INPUT, list, 8), Ok(()));
+            let list = write_iovec(&mut memory, 200, size);
+            assert_eq!(system.fd_read(&mut memory, STDIN_FD, list, 8), Ok(()));
             let size = memory.read_u32(8) as usize;
             memory[200..200 + size].to_vec()
         };
@@ -398,12 +401,12 @@ mod tests {
         let (mut system, mut memory) = system();
         let file = open(&mut system, &mut memory, "tmp/log", 1);
         memory.write(100, b"hello");
-        let list = part(&mut memory, 100, 5);
+        let list = write_iovec(&mut memory, 100, 5);
         assert_eq!(system.fd_write(&mut memory, file, list, 8), Ok(()));
         assert_eq!(system.fd_pwrite(&mut memory, file, list, 3, 8), Ok(()));
         assert_eq!(memory.read_u32(8), 5);
         assert_eq!(system.fd_seek(&mut memory, file, 1, 0, 8), Ok(()));
-        let list = part(&mut memory, 200, 100);
+        let list = write_iovec(&mut memory, 200, 100);
         assert_eq!(system.fd_read(&mut memory, file, list, 8), Ok(()));
         assert_eq!(
             (memory.read_u32(8), &memory[200..207]),
@@ -419,7 +422,10 @@ mod tests {
             system.fd_read(&mut memory, file, list, 8),
             Err(FileError::NotOpen)
         );
-        assert!(system.take_output().is_empty(), "a file is no output");
+        assert!(
+            system.take_output().is_empty(),
+            "file writes must not reach stdout"
+        );
     }
 
     #[test]
@@ -428,10 +434,10 @@ mod tests {
         for path in ["a/one", "a/three"] {
             open(&mut system, &mut memory, path, 1);
         }
-        let folder = open(&mut system, &mut memory, "a", 0);
+        let dir = open(&mut system, &mut memory, "a", 0);
         let list = |system: &System, memory: &mut Vec<u8>, size, after| {
             assert_eq!(
-                system.fd_readdir(memory, folder, [100, size], after, 8),
+                system.fd_readdir(memory, dir, [100, size], after, 8),
                 Ok(())
             );
             memory.read_u32(8)
@@ -461,7 +467,11 @@ mod tests {
         let (mut system, mut memory) = system();
         let file = open(&mut system, &mut memory, "a", 1);
         for at in [500, u32::MAX] {
-            for list in [[at, 2], [at, u32::MAX], part(&mut memory, at, u32::MAX)] {
+            for list in [
+                [at, 2],
+                [at, u32::MAX],
+                write_iovec(&mut memory, at, u32::MAX),
+            ] {
                 for file in [0, 1, file, u32::MAX] {
                     let _ = system.fd_write(&mut memory, file, list, at);
                     let _ = system.fd_read(&mut memory, file, list, at);

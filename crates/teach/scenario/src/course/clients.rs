@@ -6,7 +6,7 @@ use bytes::Bytes;
 use cluster::UI_CLIENT;
 use types::{
     action::{Action, OperationId},
-    frame::{Life, OperationState},
+    frame::{OperationState, ProcessStatus},
     id::{ClientId, RegionId, StoreId},
     raft::Preset,
     scheduler::OperatorRequest,
@@ -14,23 +14,23 @@ use types::{
     time::VirtualTime,
 };
 
-use super::runner::{ELECTION_MS, Outcome, Runner, TIMEOUT_MS};
+use super::runner::{ELECTION_TIMEOUT_MS, Outcome, Runner, TIMEOUT_MS};
 
 /// Duration of the workload and its faults, in virtual milliseconds.
-const WORK_MS: u64 = 5_000;
+const WORKLOAD_MS: u64 = 5_000;
 /// Maximum pause between a client's requests, in virtual milliseconds. It is multiplied by the
 /// number of clients to keep the total request rate low enough to watch.
-const PAUSE_MS: u64 = 20;
+const MAX_PAUSE_MS: u64 = 20;
 /// Scan limit, large enough never to be reached.
-const PAIRS: u32 = 100_000;
+const SCAN_LIMIT: u32 = 100_000;
 /// Number of appends per client when all clients share one key.
-const APPENDS: u64 = 10;
+const APPENDS_PER_CLIENT: u64 = 10;
 /// Message loss rates of TinyKV's drop filter and of the MIT 6.824 network, in permille.
-const LOSS: (u64, u64) = (101, 100);
+const LOSS_PERMILLE: (u64, u64) = (101, 100);
 /// Maximum extra message delay on the unreliable MIT 6.824 network.
-const DELAY_MS: u64 = 26;
+const MAX_DELAY_MS: u64 = 26;
 /// Timeout after which a membership change is canceled, in virtual milliseconds.
-const CHANGE_MS: u64 = 5_000;
+const CONF_CHANGE_TIMEOUT_MS: u64 = 5_000;
 
 /// The operations that clients perform.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -48,13 +48,13 @@ enum Mix {
 /// A client and the data it expects to read.
 #[derive(Debug)]
 pub(super) struct Client {
-    nth: u64,
+    index: u64,
     mix: Mix,
     /// Number of values written in this round.
     written: u64,
     /// The concatenation of the written values.
     expected: Vec<u8>,
-    job: Option<(Command, OperationId)>,
+    in_flight: Option<(Command, OperationId)>,
     /// Earliest time of the next request.
     next_at: VirtualTime,
 }
@@ -62,31 +62,31 @@ pub(super) struct Client {
 impl Client {
     /// The first client reuses the page's client ID, so its operations appear in the UI.
     const fn id(&self) -> ClientId {
-        ClientId::new(UI_CLIENT.get() + self.nth)
+        ClientId::new(UI_CLIENT.get() + self.index)
     }
 
     fn key(&self, value: u64) -> Bytes {
-        Bytes::from(format!("{} {value:08}", self.nth))
+        Bytes::from(format!("{} {value:08}", self.index))
     }
 
     fn own_key(&self) -> Bytes {
-        Bytes::from(self.nth.to_string())
+        Bytes::from(self.index.to_string())
     }
 
     fn value(&self) -> Bytes {
-        Bytes::from(format!("x {} {} y", self.nth, self.written))
+        Bytes::from(format!("x {} {} y", self.index, self.written))
     }
 
     /// Returns a command that reads everything this client has written.
     fn read_command(&self) -> Command {
         match self.mix {
-            Mix::Scan => Command::scan(self.key(0), self.key(self.written), PAIRS),
+            Mix::Scan => Command::scan(self.key(0), self.key(self.written), SCAN_LIMIT),
             Mix::Append | Mix::Shared | Mix::OneKey => Command::get(self.own_key()),
         }
     }
 
     /// Records a completed write, or checks a read against the expected data.
-    fn answered(&mut self, command: &Command, result: CommandResult) -> Outcome {
+    fn on_response(&mut self, command: &Command, result: CommandResult) -> Outcome {
         let found = match (command, result) {
             (Command::Put { value, .. } | Command::Append { value, .. }, _) => {
                 self.expected.extend_from_slice(value);
@@ -105,20 +105,22 @@ impl Client {
         if found == self.expected {
             return Ok(());
         }
-        let (found, wanted) = (
+        let (found, expected) = (
             String::from_utf8_lossy(&found),
             String::from_utf8_lossy(&self.expected),
         );
-        let same = found.bytes().zip(wanted.bytes());
-        let same = same.take_while(|(one, other)| one == other).count();
-        let (found, wanted) = (around(&found, same..same), around(&wanted, same..same));
-        let nth = self.nth;
-        Err(format!("client {nth} read {found:?}, expected {wanted:?}"))
+        let same = found.bytes().zip(expected.bytes());
+        let same = same.take_while(|(first, second)| first == second).count();
+        let (found, expected) = (excerpt(&found, same..same), excerpt(&expected, same..same));
+        let index = self.index;
+        Err(format!(
+            "client {index} read {found:?}, expected {expected:?}"
+        ))
     }
 }
 
 /// Returns `part` of a long value with enough context to show a duplicated append.
-fn around(value: &str, part: Range<usize>) -> String {
+fn excerpt(value: &str, part: Range<usize>) -> String {
     let (from, to) = (part.start.saturating_sub(24), part.end + 12);
     let shown = value.get(from..to.min(value.len())).unwrap_or(value);
     let before = if from > 0 { "…" } else { "" };
@@ -144,7 +146,7 @@ impl Runner {
         self.settings().has_sessions()
     }
 
-    fn mix(&mut self, faults: &[&str]) -> Mix {
+    fn workload_mix(&mut self, faults: &[&str]) -> Mix {
         if faults.contains(&"one-key") {
             Mix::OneKey
         } else if faults.contains(&"shared-keys") {
@@ -156,16 +158,16 @@ impl Runner {
         }
     }
 
-    /// Runs `count` clients for `WORK_MS` while injecting `faults`.
-    pub(super) fn work(&mut self, count: u64, faults: &[&str]) -> Outcome {
-        let (mix, now, faults) = (self.mix(faults), self.now(), Faults(faults));
+    /// Runs `count` clients for `WORKLOAD_MS` while injecting `faults`.
+    pub(super) fn run_workload(&mut self, count: u64, faults: &[&str]) -> Outcome {
+        let (mix, now, faults) = (self.workload_mix(faults), self.now(), Faults(faults));
         let is_new = self.clients.is_empty();
-        let client = |nth| Client {
-            nth,
+        let client = |index| Client {
+            index,
             mix,
             written: 0,
             expected: Vec::new(),
-            job: None,
+            in_flight: None,
             next_at: now,
         };
         if is_new {
@@ -177,17 +179,17 @@ impl Runner {
         // Membership changes and partitions already trigger snapshots. Without them, disconnect a
         // store so that it falls behind.
         if faults.has("snapshots") && !faults.has("members") && !faults.has("partitions") {
-            let store = self.any_store();
+            let store = self.random_store();
             self.disconnect(vec![store])?;
         }
         if mix == Mix::Append && is_new {
-            for nth in 0..self.clients.len() {
-                let command = Command::put(self.clients[nth].own_key(), "");
-                self.give(nth, command)?;
+            for index in 0..self.clients.len() {
+                let command = Command::put(self.clients[index].own_key(), "");
+                self.send_request(index, command)?;
             }
         }
-        let end = self.after_ms(WORK_MS);
-        let (mut network_at, mut members_at) = (self.after_ms(300), self.after_ms(400));
+        let end = self.deadline_in_ms(WORKLOAD_MS);
+        let (mut network_at, mut members_at) = (self.deadline_in_ms(300), self.deadline_in_ms(400));
         let mut change = None;
         while self.now() < end {
             if self.now() >= network_at {
@@ -197,7 +199,7 @@ impl Runner {
                 members_at = self.change_members(&mut change)?;
             }
             self.poll_clients(true)?;
-            self.pass(5)?;
+            self.sleep_ms(5)?;
         }
         Ok(())
     }
@@ -209,8 +211,8 @@ impl Runner {
         self.set("loss_permille", 0)?;
         self.set("latency_ms_max", settings.latency_ms_min)?;
         self.sim().conductor_mut().set_client_loss(0);
-        self.pass(ELECTION_MS)?;
-        self.finish()
+        self.sleep_ms(ELECTION_TIMEOUT_MS)?;
+        self.wait_for_clients()
     }
 
     /// Verifies each client's writes and deletes the keys written by the scan workload.
@@ -218,78 +220,78 @@ impl Runner {
         if self.clients.iter().any(|client| client.mix == Mix::OneKey) {
             return self.check_one_key();
         }
-        for nth in 0..self.clients.len() {
-            let command = self.clients[nth].read_command();
-            self.give(nth, command)?;
+        for index in 0..self.clients.len() {
+            let command = self.clients[index].read_command();
+            self.send_request(index, command)?;
         }
-        self.finish()?;
+        self.wait_for_clients()?;
         if self.clients.iter().any(|client| client.mix != Mix::Scan) {
             self.clients.clear();
             return Ok(());
         }
         let last = self.clients.iter().map(|client| client.written).max();
         for value in 0..last.unwrap_or_default() {
-            for nth in 0..self.clients.len() {
-                let client = &self.clients[nth];
+            for index in 0..self.clients.len() {
+                let client = &self.clients[index];
                 if value < client.written {
                     let command = Command::delete(client.key(value));
-                    self.give(nth, command)?;
+                    self.send_request(index, command)?;
                 }
             }
-            self.finish()?;
+            self.wait_for_clients()?;
         }
         self.clients.clear();
         Ok(())
     }
 
-    fn give(&mut self, nth: usize, command: Command) -> Outcome {
-        let asked = command.clone();
-        let operation = if nth == 0 {
-            self.submit(asked, None)?
+    fn send_request(&mut self, index: usize, command: Command) -> Outcome {
+        let request = command.clone();
+        let operation = if index == 0 {
+            self.submit(request, None)?
         } else {
-            let client = self.clients[nth].id();
-            self.sim().conductor_mut().drive(client, asked)
+            let client = self.clients[index].id();
+            self.sim().conductor_mut().drive(client, request)
         };
-        self.clients[nth].job = Some((command, operation));
+        self.clients[index].in_flight = Some((command, operation));
         Ok(())
     }
 
-    /// Polls each client's pending request. Idle clients send a new one if `may_begin` is set.
-    fn poll_clients(&mut self, may_begin: bool) -> Outcome {
-        let pause = PAUSE_MS * self.clients.len() as u64;
-        for nth in 0..self.clients.len() {
-            if let Some((command, operation)) = self.clients[nth].job.clone() {
-                match self.outcome(self.clients[nth].id(), operation) {
+    /// Polls each client's pending request. Idle clients send a new one if `may_send` is set.
+    fn poll_clients(&mut self, may_send: bool) -> Outcome {
+        let pause = MAX_PAUSE_MS * self.clients.len() as u64;
+        for index in 0..self.clients.len() {
+            if let Some((command, operation)) = self.clients[index].in_flight.clone() {
+                match self.outcome(self.clients[index].id(), operation) {
                     None => continue,
                     Some(OperationState::Done { result, .. }) => {
                         let pause = self.rng.below(pause + 1);
-                        let next_at = self.after_ms(pause);
-                        let client = &mut self.clients[nth];
-                        (client.job, client.next_at) = (None, next_at);
-                        client.answered(&command, result)?;
+                        let next_at = self.deadline_in_ms(pause);
+                        let client = &mut self.clients[index];
+                        (client.in_flight, client.next_at) = (None, next_at);
+                        client.on_response(&command, result)?;
                     }
                     // Like the clients in the courses, retry until the request succeeds.
-                    Some(_) => self.give(nth, command)?,
+                    Some(_) => self.send_request(index, command)?,
                 }
             }
-            let is_idle =
-                self.clients[nth].job.is_none() && self.now() >= self.clients[nth].next_at;
-            if may_begin
+            let is_idle = self.clients[index].in_flight.is_none()
+                && self.now() >= self.clients[index].next_at;
+            if may_send
                 && is_idle
-                && let Some(command) = self.choose(nth)
+                && let Some(command) = self.next_command(index)
             {
-                self.give(nth, command)?;
+                self.send_request(index, command)?;
             }
         }
         Ok(())
     }
 
     /// Picks a client's next command. In mixed workloads, half of the commands are writes.
-    fn choose(&mut self, nth: usize) -> Option<Command> {
+    fn next_command(&mut self, index: usize) -> Option<Command> {
         let writes = self.rng.chance(500);
         let count = self.clients.len() as u64;
         let shared = Bytes::from(self.rng.below(count).to_string());
-        let client = &mut self.clients[nth];
+        let client = &mut self.clients[index];
         let value = client.value();
         Some(match client.mix {
             Mix::Scan if writes => Command::put(client.key(client.written), value),
@@ -300,7 +302,7 @@ impl Runner {
             Mix::Scan | Mix::Append => client.read_command(),
             Mix::Shared if writes => Command::Append { key: shared, value },
             Mix::Shared => Command::get(shared),
-            Mix::OneKey if client.written == APPENDS => return None,
+            Mix::OneKey if client.written == APPENDS_PER_CLIENT => return None,
             Mix::OneKey => Command::Append {
                 key: Bytes::from_static(b"k"),
                 value,
@@ -308,13 +310,13 @@ impl Runner {
         })
     }
 
-    fn finish(&mut self) -> Outcome {
-        let end = self.after_ms(2 * TIMEOUT_MS);
-        while self.clients.iter().any(|client| client.job.is_some()) {
+    fn wait_for_clients(&mut self) -> Outcome {
+        let end = self.deadline_in_ms(2 * TIMEOUT_MS);
+        while self.clients.iter().any(|client| client.in_flight.is_some()) {
             if self.now() >= end {
                 return Err("request timeout".to_owned());
             }
-            self.pass(5)?;
+            self.sleep_ms(5)?;
             self.poll_clients(false)?;
         }
         Ok(())
@@ -327,15 +329,15 @@ impl Runner {
         };
         let value = String::from_utf8_lossy(&value.unwrap_or_default()).into_owned();
         for client in &self.clients {
-            let nth = client.nth;
+            let index = client.index;
             let mut last = 0;
-            for piece in (0..APPENDS).map(|piece| format!("x {nth} {piece} y")) {
+            for piece in (0..APPENDS_PER_CLIENT).map(|piece| format!("x {index} {piece} y")) {
                 let Some(place) = value.find(&piece) else {
                     return Err(format!("{piece:?} is missing"));
                 };
                 let again = value.rfind(&piece).filter(|again| *again > place);
                 if let Some(again) = again {
-                    let shown = around(&value, place..again + piece.len());
+                    let shown = excerpt(&value, place..again + piece.len());
                     return Err(format!("{piece:?} appears twice: {shown}"));
                 }
                 if place < last {
@@ -351,11 +353,11 @@ impl Runner {
     pub(super) fn make_unreliable(&mut self) -> Outcome {
         let settings = self.settings();
         if settings.preset == Preset::TinyKv {
-            return self.set("loss_permille", LOSS.0);
+            return self.set("loss_permille", LOSS_PERMILLE.0);
         }
-        self.set("loss_permille", LOSS.1)?;
-        self.set("latency_ms_max", settings.latency_ms_min + DELAY_MS)?;
-        self.sim().conductor_mut().set_client_loss(LOSS.1);
+        self.set("loss_permille", LOSS_PERMILLE.1)?;
+        self.set("latency_ms_max", settings.latency_ms_min + MAX_DELAY_MS)?;
+        self.sim().conductor_mut().set_client_loss(LOSS_PERMILLE.1);
         Ok(())
     }
 
@@ -363,10 +365,10 @@ impl Runner {
     fn change_network(&mut self, faults: Faults<'_>) -> Outcome<VirtualTime> {
         if faults.has("partitions") {
             let stores = self.stores().into_iter();
-            let (one, other): (Vec<_>, Vec<_>) = stores.partition(|_| self.rng.chance(500));
-            let is_whole = one.is_empty() || other.is_empty();
-            let groups = vec![one, other];
-            self.act(if is_whole {
+            let (first, second): (Vec<_>, Vec<_>) = stores.partition(|_| self.rng.chance(500));
+            let is_healed = first.is_empty() || second.is_empty();
+            let groups = vec![first, second];
+            self.act(if is_healed {
                 Action::Heal
             } else {
                 Action::Partition { groups }
@@ -376,21 +378,25 @@ impl Runner {
             self.churn()?;
         }
         let ms = if self.has_sessions() { 1_000 } else { 500 } + self.rng.below(200);
-        Ok(self.after_ms(ms))
+        Ok(self.deadline_in_ms(ms))
     }
 
     /// Randomly disconnects, reconnects and crashes up to one store each.
     fn churn(&mut self) -> Outcome {
-        let (lost, back, dead) = (self.any_store(), self.any_store(), self.any_store());
-        let mut away = self.away();
+        let (lost, back, dead) = (
+            self.random_store(),
+            self.random_store(),
+            self.random_store(),
+        );
+        let mut isolated = self.disconnected();
         if self.rng.chance(200) {
-            away.push(lost);
+            isolated.push(lost);
         }
         if self.rng.chance(500) {
-            away.retain(|id| *id != back);
+            isolated.retain(|id| *id != back);
             self.start_if_down(back)?;
         }
-        self.disconnect(away)?;
+        self.disconnect(isolated)?;
         if self.rng.chance(200) && !self.is_down(dead) {
             self.act(Action::Crash { store: dead })?;
         }
@@ -401,7 +407,7 @@ impl Runner {
         let stores = self.frame().stores;
         stores
             .iter()
-            .any(|one| one.id == store && one.life == Life::Crashed)
+            .any(|item| item.id == store && item.life == ProcessStatus::Crashed)
     }
 
     fn start_if_down(&mut self, store: StoreId) -> Outcome {
@@ -415,69 +421,77 @@ impl Runner {
     fn change_members(&mut self, open: &mut Option<Change>) -> Outcome<VirtualTime> {
         let frame = self.frame();
         let version = |id| {
-            let mut regions = frame.regions.iter().map(|one| &one.region);
+            let mut regions = frame.regions.iter().map(|item| &item.region);
             regions
-                .find(|one| one.id == id)
-                .map(|one| one.epoch.conf_ver)
+                .find(|item| item.id == id)
+                .map(|item| item.epoch.conf_ver)
         };
         if let Some((region, before, until)) = *open {
             if version(region) == Some(before) && self.now() < until {
-                return Ok(self.after_ms(20));
+                return Ok(self.deadline_in_ms(20));
             }
             *open = None;
             // Cancel the operator in case a partition has stalled it.
             let request = OperatorRequest::Cancel { region };
             self.act(Action::Operator { request })?;
             let pause = 1 + self.rng.below(200);
-            return Ok(self.after_ms(pause));
+            return Ok(self.deadline_in_ms(pause));
         }
-        let nth = self.rng.below(frame.regions.len() as u64) as usize;
-        let (known, store) = (&frame.regions[nth].region, self.any_store());
+        let index = self.rng.below(frame.regions.len() as u64) as usize;
+        let (known, store) = (&frame.regions[index].region, self.random_store());
         let region = known.id;
         let request = match known.peer_on(store) {
-            Some(_) if known.peers.len() == 1 => return Ok(self.after_ms(100)),
+            Some(_) if known.peers.len() == 1 => return Ok(self.deadline_in_ms(100)),
             Some(_) => OperatorRequest::RemovePeer { region, store },
             None => OperatorRequest::AddPeer { region, store },
         };
         self.act(Action::Operator { request })?;
-        *open = Some((region, known.epoch.conf_ver, self.after_ms(CHANGE_MS)));
-        Ok(self.after_ms(20))
+        *open = Some((
+            region,
+            known.epoch.conf_ver,
+            self.deadline_in_ms(CONF_CHANGE_TIMEOUT_MS),
+        ));
+        Ok(self.deadline_in_ms(20))
     }
 
     /// The main loop of both Figure 8 tests. Each round submits a command to the leader, waits
     /// briefly, and then crashes the leader or disconnects it with 50% probability. If fewer than
     /// three stores remain, a random store is restarted or reconnected.
-    pub(super) fn figure_8(&mut self, rounds: u64, how: &str) -> Outcome {
-        let crashes = how == "crash";
+    pub(super) fn run_figure_8(&mut self, rounds: u64, mode: &str) -> Outcome {
+        let crashes = mode == "crash";
         for round in 0..rounds {
             if !crashes && round == 200 {
                 self.set("reorder_permille", 600)?;
             }
             let leader = self.leaders().last().map(|leader| leader.id);
             if let Some(leader) = leader {
-                self.start(1, Some(leader))?;
+                self.submit_commands(1, Some(leader))?;
             }
             let is_long = self.rng.chance(100);
-            let ms = self.rng.below(if is_long { ELECTION_MS / 2 } else { 13 });
-            self.pass(ms)?;
-            let mut away = self.away();
+            let ms = self
+                .rng
+                .below(if is_long { ELECTION_TIMEOUT_MS / 2 } else { 13 });
+            self.sleep_ms(ms)?;
+            let mut isolated = self.disconnected();
             if let Some(store) = leader {
                 if crashes {
                     self.act(Action::Crash { store })?;
                 } else if self.rng.chance(500) {
-                    away.push(store);
-                    self.disconnect(away.clone())?;
+                    isolated.push(store);
+                    self.disconnect(isolated.clone())?;
                 }
             }
             let stores = self.frame().stores;
-            let is_away = |id: StoreId, life: &Life| *life == Life::Crashed || away.contains(&id);
-            let left = stores.iter().filter(|one| !is_away(one.id, &one.life));
-            let (left, lucky) = (left.count(), self.any_store());
+            let is_away = |id: StoreId, life: &ProcessStatus| {
+                *life == ProcessStatus::Crashed || isolated.contains(&id)
+            };
+            let left = stores.iter().filter(|item| !is_away(item.id, &item.life));
+            let (left, random) = (left.count(), self.random_store());
             if left < 3 && crashes {
-                self.start_if_down(lucky)?;
+                self.start_if_down(random)?;
             } else if left < 3 {
-                away.retain(|id| *id != lucky);
-                self.disconnect(away)?;
+                isolated.retain(|id| *id != random);
+                self.disconnect(isolated)?;
             }
         }
         self.set("reorder_permille", 0)

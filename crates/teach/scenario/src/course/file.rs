@@ -7,7 +7,7 @@ use protocol::{
 };
 use serde::Deserialize;
 
-use crate::{Changes, ReadError, file::read_changes};
+use crate::{Changes, ReadError, file::deserialize_changes};
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -18,7 +18,7 @@ struct File {
     #[serde(default)]
     labs: Vec<Vec<String>>,
     /// Settings for all tests.
-    #[serde(default, deserialize_with = "read_changes")]
+    #[serde(default, deserialize_with = "deserialize_changes")]
     settings: Changes,
     /// The template for tests that set `clients`.
     rounds: Rounds,
@@ -40,7 +40,7 @@ struct Rounds {
 #[serde(deny_unknown_fields)]
 struct Fault {
     name: String,
-    #[serde(default, deserialize_with = "read_changes")]
+    #[serde(default, deserialize_with = "deserialize_changes")]
     settings: Changes,
     text: Text,
 }
@@ -49,7 +49,7 @@ struct Fault {
 #[serde(deny_unknown_fields)]
 struct TestTemplate {
     name: String,
-    #[serde(default, deserialize_with = "read_changes")]
+    #[serde(default, deserialize_with = "deserialize_changes")]
     settings: Changes,
     /// Number of clients. If set, the test is generated from the `rounds` template.
     clients: Option<u32>,
@@ -76,7 +76,7 @@ struct StepTemplate {
     only: Option<String>,
 }
 
-const fn once() -> usize {
+const fn default_times() -> usize {
     1
 }
 
@@ -102,7 +102,7 @@ impl TestTemplate {
         let (checks, steps) = match (self.clients, &self.checks) {
             (None, Some(checks)) => (
                 checks.clone(),
-                self.steps.iter().map(StepTemplate::plain).collect(),
+                self.steps.iter().map(StepTemplate::to_step).collect(),
             ),
             (Some(clients), None) => {
                 let mut checks = file
@@ -116,7 +116,7 @@ impl TestTemplate {
                     checks.en = format!("{} {}", checks.en, fault.text.en);
                     checks.zh.push_str(&fault.text.zh);
                 }
-                (checks, self.rounds(clients, &file.rounds))
+                (checks, self.expand_rounds(clients, &file.rounds))
             }
             _ => return Err("specify either `clients`, or `checks` and `steps`".to_owned()),
         };
@@ -139,7 +139,7 @@ impl TestTemplate {
         })
     }
 
-    fn rounds(&self, clients: u32, rounds: &Rounds) -> Vec<CourseStep> {
+    fn expand_rounds(&self, clients: u32, rounds: &Rounds) -> Vec<CourseStep> {
         let (clients, faults) = (clients.to_string(), self.faults.join(" "));
         let is_wanted = |step: &&StepTemplate| {
             let only = step.only.as_ref();
@@ -155,7 +155,7 @@ impl TestTemplate {
             ];
             let fill = |step: &StepTemplate| {
                 let values = values.map(|(name, value)| (name, value.as_str()));
-                step.plain().fill(&values)
+                step.to_step().fill(&values)
             };
             steps.map(fill).collect::<Vec<_>>()
         });
@@ -164,7 +164,7 @@ impl TestTemplate {
 }
 
 impl StepTemplate {
-    fn plain(&self) -> CourseStep {
+    fn to_step(&self) -> CourseStep {
         let lines = std::iter::repeat_n(&self.lines, self.times);
         CourseStep {
             text: Text {

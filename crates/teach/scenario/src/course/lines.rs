@@ -10,27 +10,29 @@ use types::{
 };
 
 use super::runner::{Outcome, Runner, VALUE_BYTES};
-use crate::parse::{number, store};
+use crate::parse::{parse_number, parse_store};
 
 /// First ID of the background clients, whose requests stay pending while the test continues.
-const OTHER_CLIENT: u64 = UI_CLIENT.get() + 50;
+const FIRST_BACKGROUND_CLIENT: u64 = UI_CLIENT.get() + 50;
 
-fn stores(texts: &[&str]) -> Outcome<Vec<StoreId>> {
-    texts.iter().map(|text| store(text)).collect()
+fn parse_store_list(texts: &[&str]) -> Outcome<Vec<StoreId>> {
+    texts.iter().map(|text| parse_store(text)).collect()
 }
 
-fn bytes(text: &str) -> Bytes {
+fn to_bytes(text: &str) -> Bytes {
     Bytes::copy_from_slice(text.as_bytes())
 }
 
-fn is_at_most(count: u64, most: &str) -> Outcome {
-    let is_few = count <= number(most)?;
-    is_few.then_some(()).ok_or(format!("it was {count}"))
+fn check_at_most(count: u64, max: &str) -> Outcome {
+    let is_within_limit = count <= parse_number(max)?;
+    is_within_limit
+        .then_some(())
+        .ok_or(format!("it was {count}"))
 }
 
 impl Runner {
     /// Executes a line. An error fails the test.
-    pub(super) fn carry_out(&mut self, line: &str) -> Outcome {
+    pub(super) fn execute(&mut self, line: &str) -> Outcome {
         if let Some((role @ ("leader" | "follower"), name)) = line.split_once(' ') {
             let leader = self.find_leader()?;
             let store = match role {
@@ -42,75 +44,81 @@ impl Runner {
             return Ok(());
         }
         let line = self.expand_aliases(line)?;
-        let words: Vec<&str> = line.split(' ').collect();
-        if let Some(outcome) = self.check(&words) {
+        let tokens: Vec<&str> = line.split(' ').collect();
+        if let Some(outcome) = self.check_assertion(&tokens) {
             return outcome;
         }
-        match words[..] {
+        match tokens[..] {
             ["disconnect", ref more @ ..] => {
-                let away = [self.away(), stores(more)?].concat();
-                self.disconnect(away)
+                let isolated = [self.disconnected(), parse_store_list(more)?].concat();
+                self.disconnect(isolated)
             }
             ["connect", ref back @ ..] => {
-                let (mut away, back) = (self.away(), stores(back)?);
-                away.retain(|id| !back.contains(id));
-                self.disconnect(away)
+                let (mut isolated, back) = (self.disconnected(), parse_store_list(back)?);
+                isolated.retain(|id| !back.contains(id));
+                self.disconnect(isolated)
             }
             ["heal"] => self.disconnect(Vec::new()),
             ["start", "all"] => self.restart_all(),
-            ["start", count] => self.start(number(count)?, None),
-            ["start", count, "via", via] => self.start(number(count)?, Some(store(via)?)),
-            ["agree", "on", count] => self.agree(number(count)?, VALUE_BYTES),
+            ["start", count] => self.submit_commands(parse_number(count)?, None),
+            ["start", count, "via", via] => {
+                self.submit_commands(parse_number(count)?, Some(parse_store(via)?))
+            }
+            ["agree", "on", count] => self.reach_agreement(parse_number(count)?, VALUE_BYTES),
             ["agree", "on", count, "with", bytes, "bytes"] => {
-                self.agree(number(count)?, number(bytes)? as usize)
+                self.reach_agreement(parse_number(count)?, parse_number(bytes)? as usize)
             }
             ["agree", times, "times", "on", count] => {
-                let count = number(count)?;
-                (0..number(times)?).try_for_each(|_| self.agree(count, VALUE_BYTES))
+                let count = parse_number(count)?;
+                (0..parse_number(times)?).try_for_each(|_| self.reach_agreement(count, VALUE_BYTES))
             }
-            ["must", ref rest @ ..] => self.must(rest),
+            ["must", ref rest @ ..] => self.execute_must(rest),
             ["another", "client", ref rest @ ..] => self.submit_in_background(rest),
-            ["they", "are", "answered"] => self.answer_waiting(),
+            ["they", "are", "answered"] => self.wait_for_background_requests(),
             ["unreliable", "network"] => self.make_unreliable(),
-            ["clients", count, ref faults @ ..] => self.work(number(count)?, faults),
+            ["clients", count, ref faults @ ..] => self.run_workload(parse_number(count)?, faults),
             ["calm"] => self.clear_faults(),
-            ["figure", "8", rounds, "rounds", how] => self.figure_8(number(rounds)?, how),
-            _ => self.scenario_line(&line),
+            ["figure", "8", rounds, "rounds", mode] => {
+                self.run_figure_8(parse_number(rounds)?, mode)
+            }
+            _ => self.execute_scenario_line(&line),
         }
     }
 
     /// Evaluates an assertion, or returns `None` if the line is not an assertion.
-    fn check(&mut self, words: &[&str]) -> Option<Outcome> {
-        let outcome = match *words {
+    fn check_assertion(&mut self, tokens: &[&str]) -> Option<Outcome> {
+        let outcome = match *tokens {
             ["no", "leader"] => match self.leaders().last() {
                 Some(leader) => Err(format!("{} leads", leader.id)),
                 None => Ok(()),
             },
-            [at, "has", key, "=", value] => store(at).and_then(|at| {
-                let (what, value) = (format!("{at} has {key} = {value}"), bytes(value));
-                self.wait(&what, |runner| {
-                    Ok(runner.held(at, key.as_bytes()).as_ref() == Some(&value))
+            [at, "has", key, "=", value] => parse_store(at).and_then(|at| {
+                let (what, value) = (format!("{at} has {key} = {value}"), to_bytes(value));
+                self.wait_until(&what, |runner| {
+                    Ok(runner.value_on(at, key.as_bytes()).as_ref() == Some(&value))
                 })
             }),
-            [at, "lacks", key] => store(at).and_then(|at| {
+            [at, "lacks", key] => parse_store(at).and_then(|at| {
                 let what = format!("{at} lacks {key}");
-                self.wait(&what, |runner| Ok(runner.lacks(at, key.as_bytes())))
+                self.wait_until(&what, |runner| Ok(runner.lacks_key(at, key.as_bytes())))
             }),
-            ["logs", "<=", most, unit] => number(most).and_then(|most| self.check_logs(most, unit)),
-            ["states", "<=", most, "bytes"] => {
-                number(most).and_then(|most| self.check_states(most))
+            ["logs", "<=", max, unit] => {
+                parse_number(max).and_then(|max| self.check_logs(max, unit))
             }
-            ["messages", "<=", most] => is_at_most(self.step_counts().messages, most),
-            ["entries", "<=", most] => is_at_most(self.step_counts().entries, most),
-            ["time", "<=", most, "ms"] => is_at_most(self.step_counts().ms, most),
-            ["they", "wait"] => self.check_waiting(),
+            ["states", "<=", max, "bytes"] => {
+                parse_number(max).and_then(|max| self.check_states(max))
+            }
+            ["messages", "<=", max] => check_at_most(self.step_counts().messages, max),
+            ["entries", "<=", max] => check_at_most(self.step_counts().entries, max),
+            ["time", "<=", max, "ms"] => check_at_most(self.step_counts().ms, max),
+            ["they", "wait"] => self.check_still_pending(),
             ["each", "client", "finds", "its", "writes"] => self.check_clients(),
             ["linearizable"] => match self.frame().checks.history.verdict {
                 HistoryVerdict::Broken(unplaced) => {
                     Err(format!("nothing explains {:?}", unplaced.operation))
                 }
                 HistoryVerdict::Linearizable => Ok(()),
-                HistoryVerdict::Undecided { .. } | HistoryVerdict::Unwatched => {
+                HistoryVerdict::Undecided { .. } | HistoryVerdict::Unchecked => {
                     Err("inconclusive: the linearizability check reached no verdict".to_owned())
                 }
             },
@@ -123,21 +131,21 @@ impl Runner {
     fn expand_aliases(&mut self, line: &str) -> Outcome<String> {
         let count = self.settings().stores;
         let mut out = String::new();
-        let is_part = |sign: char| sign.is_ascii_alphanumeric() || sign == '+';
+        let is_part = |ch: char| ch.is_ascii_alphanumeric() || ch == '+';
         let mut rest = line;
         while let Some(at) = rest.find(is_part) {
             let (before, from) = rest.split_at(at);
-            let end = from.find(|sign| !is_part(sign)).unwrap_or(from.len());
+            let end = from.find(|ch| !is_part(ch)).unwrap_or(from.len());
             let (word, after) = from.split_at(end);
             out.push_str(before);
             rest = after;
             let (name, offset) = word.split_once('+').unwrap_or((word, "0"));
             let known = self.names.iter().find(|(known, _)| known == name);
             if let Some((_, store)) = known {
-                let place = (store.get() - 1 + number(offset)?) % count;
+                let place = (store.get() - 1 + parse_number(offset)?) % count;
                 out.push_str(&StoreId::new(place + 1).to_string());
             } else if word == "any" {
-                out.push_str(&self.any_store().to_string());
+                out.push_str(&self.random_store().to_string());
             } else if word == "all" && !line.starts_with("start") {
                 let all: Vec<String> = self.stores().iter().map(ToString::to_string).collect();
                 out.push_str(&all.join(" "));
@@ -150,58 +158,62 @@ impl Runner {
     }
 
     /// Implements the equivalents of the course's `Must*` helpers.
-    fn must(&mut self, words: &[&str]) -> Outcome {
-        match *words {
+    fn execute_must(&mut self, tokens: &[&str]) -> Outcome {
+        match *tokens {
             ["put", key, "=", value] => {
-                let command = Command::put(bytes(key), bytes(value));
+                let command = Command::put(to_bytes(key), to_bytes(value));
                 self.must_execute(&command).map(drop)
             }
             // `k100 to k199` writes `v100` to `k100`, `v101` to `k101`, and so on.
             ["put", first, "to", last] => {
-                let (first, last) = (number(&first[1..])?, number(&last[1..])?);
+                let (first, last) = (parse_number(&first[1..])?, parse_number(&last[1..])?);
                 (first..=last).try_for_each(|nth| {
                     let command = Command::put(format!("k{nth}"), format!("v{nth}"));
                     self.must_execute(&command).map(drop)
                 })
             }
             ["append", count, "times", "to", key] => {
-                let pieces: Vec<String> = (0..number(count)?)
+                let pieces: Vec<String> = (0..parse_number(count)?)
                     .map(|nth| format!("x {nth} y"))
                     .collect();
                 for piece in &pieces {
-                    let (key, value) = (bytes(key), bytes(piece));
+                    let (key, value) = (to_bytes(key), to_bytes(piece));
                     self.must_execute(&Command::Append { key, value })?;
                 }
                 self.must_get(key, &pieces.concat())
             }
             ["get", key, "=", value] => self.must_get(key, value),
-            ["delete", key] => self.must_execute(&Command::delete(bytes(key))).map(drop),
-            ["add", ref on @ ..] => stores(on)?.into_iter().try_for_each(|on| self.add_peer(on)),
+            ["delete", key] => self.must_execute(&Command::delete(to_bytes(key))).map(drop),
+            ["add", ref on @ ..] => parse_store_list(on)?
+                .into_iter()
+                .try_for_each(|on| self.add_peer(on)),
             [what @ ("remove" | "lead"), ref on @ ..] => {
-                let mut on = stores(on)?.into_iter();
-                on.try_for_each(|on| self.ask_leader(what, on))
+                let mut on = parse_store_list(on)?.into_iter();
+                on.try_for_each(|on| self.remove_or_transfer(what, on))
             }
             _ => Err("unknown instruction".to_owned()),
         }
     }
 
-    fn must_get(&mut self, key: &str, wanted: &str) -> Outcome {
-        match self.must_execute(&Command::get(bytes(key)))? {
-            CommandResult::Get { value } if value.as_deref() == Some(wanted.as_bytes()) => Ok(()),
-            other => Err(format!("{key} should be {wanted}: {other:?}")),
+    fn must_get(&mut self, key: &str, expected: &str) -> Outcome {
+        match self.must_execute(&Command::get(to_bytes(key)))? {
+            CommandResult::Get { value } if value.as_deref() == Some(expected.as_bytes()) => Ok(()),
+            other => Err(format!("{key} should be {expected}: {other:?}")),
         }
     }
 
     /// Sends a request from a background client without waiting for the response.
-    fn submit_in_background(&mut self, words: &[&str]) -> Outcome {
-        let (command, via) = match *words {
-            ["puts", key, "=", value, "via", via] => (Command::put(bytes(key), bytes(value)), via),
-            ["gets", key, "via", via] => (Command::get(bytes(key)), via),
+    fn submit_in_background(&mut self, tokens: &[&str]) -> Outcome {
+        let (command, via) = match *tokens {
+            ["puts", key, "=", value, "via", via] => {
+                (Command::put(to_bytes(key), to_bytes(value)), via)
+            }
+            ["gets", key, "via", via] => (Command::get(to_bytes(key)), via),
             _ => return Err("unknown instruction".to_owned()),
         };
         let (client, via) = (
-            ClientId::new(OTHER_CLIENT + self.waiting.len() as u64),
-            store(via)?,
+            ClientId::new(FIRST_BACKGROUND_CLIENT + self.waiting.len() as u64),
+            parse_store(via)?,
         );
         let conductor = self.sim().conductor_mut();
         let operation = conductor.drive_via(client, command, Some(via));
@@ -209,7 +221,7 @@ impl Runner {
         Ok(())
     }
 
-    fn check_waiting(&mut self) -> Outcome {
+    fn check_still_pending(&mut self) -> Outcome {
         let waiting = self.waiting.clone();
         let mut states = waiting
             .into_iter()
@@ -221,7 +233,7 @@ impl Runner {
     }
 
     /// Lets the background clients retry on any store and waits for their requests to succeed.
-    fn answer_waiting(&mut self) -> Outcome {
+    fn wait_for_background_requests(&mut self) -> Outcome {
         let waiting = std::mem::take(&mut self.waiting);
         for (client, operation) in &waiting {
             self.sim()
@@ -229,7 +241,7 @@ impl Runner {
                 .allow_any_store(*client, *operation);
         }
         for (client, operation) in waiting {
-            self.wait("an answer", |runner| {
+            self.wait_until("an answer", |runner| {
                 match runner.outcome(client, operation) {
                     None => Ok(false),
                     Some(OperationState::Done { .. }) => Ok(true),

@@ -3,9 +3,9 @@
 use bytes::Bytes;
 use cluster::{RuleRegistries, Server, rng::Rng, sim::Simulation};
 use types::{
-    action::{Acted, Action, OperationId},
+    action::{Action, ActionOutcome, OperationId},
     disk::{Row, RowKey, Table},
-    frame::{Frame, Life, MessageDetail, OperationState, StoreFrame},
+    frame::{Frame, MessageDetail, OperationState, ProcessStatus, StoreFrame},
     id::{ClientId, StoreId},
     raft::Role,
     scheduler::OperatorRequest,
@@ -22,13 +22,13 @@ use crate::{Line, Run};
 pub(super) type Outcome<T = ()> = Result<T, String>;
 
 /// Minimum duration of a step, in virtual milliseconds.
-const STEP_MS: u64 = 2_000;
+const MIN_STEP_MS: u64 = 2_000;
 /// Default timeout, in virtual milliseconds.
 pub(super) const TIMEOUT_MS: u64 = 10_000;
 /// Time allowed for an election, in virtual milliseconds.
-pub(super) const ELECTION_MS: u64 = 1_000;
+pub(super) const ELECTION_TIMEOUT_MS: u64 = 1_000;
 /// Time to wait for a proposal to commit before retrying it, in virtual milliseconds.
-const COMMIT_MS: u64 = 2_000;
+const COMMIT_TIMEOUT_MS: u64 = 2_000;
 /// Default value size.
 pub(super) const VALUE_BYTES: usize = 4;
 /// Interval between checks for stopped stores, in virtual milliseconds.
@@ -40,14 +40,14 @@ pub(super) struct Runner {
     /// Store aliases defined by the script.
     pub(super) names: Vec<(String, StoreId)>,
     /// The stores that are disconnected.
-    away: Vec<StoreId>,
+    isolated: Vec<StoreId>,
     pub(super) rng: Rng,
     /// Number of commands generated so far.
-    made_up: u64,
+    command_count: u64,
     pub(super) clients: Vec<Client>,
     /// Pending operations of background clients.
     pub(super) waiting: Vec<(ClientId, OperationId)>,
-    looked: VirtualTime,
+    last_poll_at: VirtualTime,
     /// Total number of entries in delivered messages.
     entries: u64,
     /// The counters at the start of the current step.
@@ -71,12 +71,12 @@ impl Runner {
         let mut runner = Self {
             run: Run::new(settings, registries),
             names: Vec::new(),
-            away: Vec::new(),
+            isolated: Vec::new(),
             rng: Rng::new(&("course test", settings.seed)),
-            made_up: 0,
+            command_count: 0,
             clients: Vec::new(),
             waiting: Vec::new(),
-            looked: VirtualTime::ZERO,
+            last_poll_at: VirtualTime::ZERO,
             entries: 0,
             step: Counts::default(),
         };
@@ -129,10 +129,10 @@ impl Runner {
         frame
     }
 
-    /// Pads the step to `STEP_MS` so that viewers can see its effect.
+    /// Pads the step to `MIN_STEP_MS` so that viewers can see its effect.
     pub(super) fn end_step(&mut self) -> Outcome {
-        let took = self.step_counts().ms;
-        self.pass(STEP_MS.saturating_sub(took))
+        let elapsed_ms = self.step_counts().ms;
+        self.sleep_ms(MIN_STEP_MS.saturating_sub(elapsed_ms))
     }
 
     pub(super) const fn sim(&mut self) -> &mut Simulation<Server> {
@@ -143,7 +143,7 @@ impl Runner {
         self.sim().conductor().now()
     }
 
-    pub(super) fn after_ms(&mut self, ms: u64) -> VirtualTime {
+    pub(super) fn deadline_in_ms(&mut self, ms: u64) -> VirtualTime {
         self.now().plus(ms * US_PER_MS)
     }
 
@@ -156,7 +156,7 @@ impl Runner {
     }
 
     /// Picks a random store.
-    pub(super) fn any_store(&mut self) -> StoreId {
+    pub(super) fn random_store(&mut self) -> StoreId {
         let stores = self.settings().stores;
         StoreId::new(1 + self.rng.below(stores))
     }
@@ -165,19 +165,19 @@ impl Runner {
 
     /// Advances time by `ms`. Fails if a store has stopped, as a panic would fail the original
     /// test.
-    pub(super) fn pass(&mut self, ms: u64) -> Outcome {
+    pub(super) fn sleep_ms(&mut self, ms: u64) -> Outcome {
         self.sim().run_ms(ms);
         let now = self.now();
-        if now.since(self.looked) < POLL_INTERVAL_MS * US_PER_MS {
+        if now.since(self.last_poll_at) < POLL_INTERVAL_MS * US_PER_MS {
             return Ok(());
         }
-        self.looked = now;
+        self.last_poll_at = now;
         let frame = self.frame();
         let mut stores = frame.stores.iter();
-        match stores.find(|store| matches!(store.life, Life::Stopped(_))) {
+        match stores.find(|store| matches!(store.life, ProcessStatus::Stopped(_))) {
             Some(StoreFrame {
                 id,
-                life: Life::Stopped(stop),
+                life: ProcessStatus::Stopped(stop),
                 ..
             }) => Err(format!("{id} stopped: {stop}")),
             _ => Ok(()),
@@ -185,31 +185,31 @@ impl Runner {
     }
 
     /// Advances time until `done` returns `true`, or fails after `TIMEOUT_MS`.
-    pub(super) fn wait(
+    pub(super) fn wait_until(
         &mut self,
         what: &str,
         mut done: impl FnMut(&mut Self) -> Outcome<bool>,
     ) -> Outcome {
-        let end = self.after_ms(TIMEOUT_MS);
+        let end = self.deadline_in_ms(TIMEOUT_MS);
         while !done(self)? {
             if self.now() >= end {
                 return Err(format!("{what}: timed out after {TIMEOUT_MS} ms"));
             }
-            self.pass(10)?;
+            self.sleep_ms(10)?;
         }
         Ok(())
     }
 
     // Actions.
 
-    pub(super) fn act(&mut self, action: Action) -> Outcome<Acted> {
+    pub(super) fn act(&mut self, action: Action) -> Outcome<ActionOutcome> {
         self.sim().act(action).map_err(|misuse| misuse.to_string())
     }
 
     /// Parses and executes a scenario line.
-    pub(super) fn scenario_line(&mut self, line: &str) -> Outcome {
+    pub(super) fn execute_scenario_line(&mut self, line: &str) -> Outcome {
         let line = Line::try_from(line.to_owned()).map_err(|error| error.to_string())?;
-        self.run.carry_out(&line).map_err(|error| error.to_string())
+        self.run.execute(&line).map_err(|error| error.to_string())
     }
 
     pub(super) fn set(&mut self, name: &str, value: u64) -> Outcome {
@@ -218,28 +218,29 @@ impl Runner {
     }
 
     /// Isolates each store in `away` and reconnects all others.
-    pub(super) fn disconnect(&mut self, away: Vec<StoreId>) -> Outcome {
-        self.away = away;
+    pub(super) fn disconnect(&mut self, isolated: Vec<StoreId>) -> Outcome {
+        self.isolated = isolated;
         let stores = self.stores();
-        let (away, here): (Vec<_>, Vec<_>) =
-            stores.into_iter().partition(|id| self.away.contains(id));
-        let mut groups: Vec<Vec<StoreId>> = away.into_iter().map(|id| vec![id]).collect();
-        groups.extend(Some(here).filter(|here| !here.is_empty()));
-        let is_whole = groups.len() < 2;
+        let (isolated, connected): (Vec<_>, Vec<_>) = stores
+            .into_iter()
+            .partition(|id| self.isolated.contains(id));
+        let mut groups: Vec<Vec<StoreId>> = isolated.into_iter().map(|id| vec![id]).collect();
+        groups.extend(Some(connected).filter(|connected| !connected.is_empty()));
+        let is_healed = groups.len() < 2;
         let cut = Action::Partition { groups };
-        self.act(if is_whole { Action::Heal } else { cut })
+        self.act(if is_healed { Action::Heal } else { cut })
             .map(drop)
     }
 
-    pub(super) fn away(&self) -> Vec<StoreId> {
-        self.away.clone()
+    pub(super) fn disconnected(&self) -> Vec<StoreId> {
+        self.isolated.clone()
     }
 
     /// Heals the network and restarts all crashed stores.
     pub(super) fn restart_all(&mut self) -> Outcome {
         self.disconnect(Vec::new())?;
         for store in self.frame().stores {
-            if store.life == Life::Crashed {
+            if store.life == ProcessStatus::Crashed {
                 self.act(Action::Start { store: store.id })?;
             }
         }
@@ -252,8 +253,8 @@ impl Runner {
     pub(super) fn leaders(&mut self) -> Vec<StoreFrame> {
         let Frame { stores, .. } = self.frame();
         let leads = |store: &StoreFrame| {
-            let runs = matches!(store.life, Life::Up | Life::Late);
-            runs && store.role == Role::Leader && !self.away.contains(&store.id)
+            let runs = matches!(store.life, ProcessStatus::Up | ProcessStatus::Late);
+            runs && store.role == Role::Leader && !self.isolated.contains(&store.id)
         };
         let mut leaders: Vec<_> = stores.into_iter().filter(leads).collect();
         leaders.sort_by_key(|store| store.term);
@@ -264,7 +265,7 @@ impl Runner {
     /// same term.
     pub(super) fn find_leader(&mut self) -> Outcome<StoreId> {
         for _ in 0..10 {
-            self.pass(ELECTION_MS / 2)?;
+            self.sleep_ms(ELECTION_TIMEOUT_MS / 2)?;
             let leaders = self.leaders();
             let mut pairs = leaders.windows(2);
             if let Some(pair) = pairs.find(|pair| pair[0].term == pair[1].term) {
@@ -284,7 +285,7 @@ impl Runner {
     /// Returns a connected store other than `leader`.
     pub(super) fn follower_of(&mut self, leader: StoreId) -> Outcome<StoreId> {
         let mut stores = self.stores().into_iter();
-        let follower = stores.find(|id| *id != leader && !self.away.contains(id));
+        let follower = stores.find(|id| *id != leader && !self.isolated.contains(id));
         follower.ok_or_else(|| "no other store is connected".to_owned())
     }
 
@@ -297,7 +298,7 @@ impl Runner {
         via: Option<StoreId>,
     ) -> Outcome<OperationId> {
         match self.act(Action::Submit { command, via })? {
-            Acted::Submitted(operation) => Ok(operation),
+            ActionOutcome::Submitted(operation) => Ok(operation),
             other => Err(format!("unexpected result of a command: {other:?}")),
         }
     }
@@ -318,11 +319,11 @@ impl Runner {
 
     /// Retries a command until it succeeds or times out, like TinyKV's `MustPut`.
     pub(super) fn must_execute(&mut self, command: &Command) -> Outcome<CommandResult> {
-        let end = self.after_ms(TIMEOUT_MS);
+        let end = self.deadline_in_ms(TIMEOUT_MS);
         loop {
             let operation = self.submit(command.clone(), None)?;
             let state = loop {
-                self.pass(5)?;
+                self.sleep_ms(5)?;
                 if let Some(state) = self.outcome(cluster::UI_CLIENT, operation) {
                     break state;
                 }
@@ -338,14 +339,14 @@ impl Runner {
 
     /// Generates a put with a unique key and a value of length `bytes`. Also returns the key.
     fn generate_put(&mut self, bytes: usize) -> (Bytes, Command) {
-        self.made_up += 1;
-        let key = Bytes::from(format!("c{:04}", self.made_up));
+        self.command_count += 1;
+        let key = Bytes::from(format!("c{:04}", self.command_count));
         let value = "x".repeat(bytes);
         (key.clone(), Command::put(key, value))
     }
 
     /// Submits `count` commands to `via`, or else to the leader, without waiting for responses.
-    pub(super) fn start(&mut self, count: u64, via: Option<StoreId>) -> Outcome {
+    pub(super) fn submit_commands(&mut self, count: u64, via: Option<StoreId>) -> Outcome {
         let leader = self.leaders().last().map(|leader| leader.id);
         for _ in 0..count {
             let (_, command) = self.generate_put(VALUE_BYTES);
@@ -355,19 +356,19 @@ impl Runner {
     }
 
     /// Submits a new command to the current leader, retrying until `wanted` stores have applied it.
-    pub(super) fn agree(&mut self, wanted: u64, bytes: usize) -> Outcome {
-        let end = self.after_ms(TIMEOUT_MS);
+    pub(super) fn reach_agreement(&mut self, expected: u64, bytes: usize) -> Outcome {
+        let end = self.deadline_in_ms(TIMEOUT_MS);
         let (key, command) = self.generate_put(bytes);
         while self.now() < end {
             let Some(leader) = self.leaders().last().map(|leader| leader.id) else {
-                self.pass(50)?;
+                self.sleep_ms(50)?;
                 continue;
             };
             let operation = self.submit(command.clone(), Some(leader))?;
-            let tried = self.after_ms(COMMIT_MS);
-            while self.now() < tried {
-                self.pass(10)?;
-                if self.holders(&key) >= wanted {
+            let retry_at = self.deadline_in_ms(COMMIT_TIMEOUT_MS);
+            while self.now() < retry_at {
+                self.sleep_ms(10)?;
+                if self.count_replicas_with(&key) >= expected {
                     return Ok(());
                 }
                 let state = self.outcome(cluster::UI_CLIENT, operation);
@@ -379,7 +380,7 @@ impl Runner {
                 }
             }
         }
-        Err(format!("{wanted} stores failed to agree on a command"))
+        Err(format!("{expected} stores failed to agree on a command"))
     }
 
     // Store state.
@@ -391,16 +392,18 @@ impl Runner {
     }
 
     /// Returns the store's in-memory value for `key`.
-    pub(super) fn held(&mut self, store: StoreId, key: &[u8]) -> Option<Bytes> {
+    pub(super) fn value_on(&mut self, store: StoreId, key: &[u8]) -> Option<Bytes> {
         let peers = self.peers(store).into_iter();
         let mut data = peers.flat_map(|peer| peer.data);
         data.find(|(_, held, _)| held == key)
             .map(|(_, _, value)| value)
     }
 
-    fn holders(&mut self, key: &[u8]) -> u64 {
+    fn count_replicas_with(&mut self, key: &[u8]) -> u64 {
         let stores = self.stores().into_iter();
-        stores.filter(|id| self.held(*id, key).is_some()).count() as u64
+        stores
+            .filter(|id| self.value_on(*id, key).is_some())
+            .count() as u64
     }
 
     /// Returns the rows on the store's disk.
@@ -410,21 +413,21 @@ impl Runner {
     }
 
     /// Returns whether the store has the key neither in memory nor on disk.
-    pub(super) fn lacks(&mut self, store: StoreId, wanted: &[u8]) -> bool {
-        let is_it = |key: &RowKey| matches!(key, RowKey::Data { key, .. } if key == wanted);
-        let is_on_disk = self.rows(store).iter().any(|row| is_it(&row.key));
-        !is_on_disk && self.held(store, wanted).is_none()
+    pub(super) fn lacks_key(&mut self, store: StoreId, expected: &[u8]) -> bool {
+        let is_data_row = |key: &RowKey| matches!(key, RowKey::Data { key, .. } if key == expected);
+        let is_on_disk = self.rows(store).iter().any(|row| is_data_row(&row.key));
+        !is_on_disk && self.value_on(store, expected).is_none()
     }
 
     /// Checks that no log exceeds `most` entries or bytes, depending on `unit`.
-    pub(super) fn check_logs(&mut self, most: u64, unit: &str) -> Outcome {
+    pub(super) fn check_logs(&mut self, max: u64, unit: &str) -> Outcome {
         for store in self.stores() {
             for peer in self.peers(store) {
                 let length = match unit {
                     "entries" => peer.applied.since(peer.truncated.index),
                     _ => peer.log.iter().map(|one| one.entry.data.len() as u64).sum(),
                 };
-                if length > most {
+                if length > max {
                     return Err(format!("the log of {store} has {length} {unit}"));
                 }
             }
@@ -433,13 +436,13 @@ impl Runner {
     }
 
     /// Checks that no store uses more than `most` bytes for data and sessions.
-    pub(super) fn check_states(&mut self, most: u64) -> Outcome {
+    pub(super) fn check_states(&mut self, max: u64) -> Outcome {
         for store in self.stores() {
             let rows = self.rows(store).into_iter();
             let is_state = |table| matches!(table, Table::Data | Table::Sessions);
             let rows = rows.filter(|row| is_state(row.key.table()));
             let bytes: u64 = rows.map(|row| row.value.bytes.len() as u64).sum();
-            if bytes > most {
+            if bytes > max {
                 return Err(format!("the state of {store} has {bytes} bytes"));
             }
         }
@@ -460,12 +463,12 @@ impl Runner {
     /// Adds a peer on `store`, retrying until the scheduler reports it.
     pub(super) fn add_peer(&mut self, store: StoreId) -> Outcome {
         let region = self.frame().region.id;
-        let mut asked = None;
-        self.wait(&format!("a peer on {store}"), |runner| {
+        let mut sent_at = None;
+        self.wait_until(&format!("a peer on {store}"), |runner| {
             let now = runner.now();
-            let is_due = asked.is_none_or(|asked| now.since(asked) >= 1_000 * US_PER_MS);
+            let is_due = sent_at.is_none_or(|sent_at| now.since(sent_at) >= 1_000 * US_PER_MS);
             if is_due && !runner.has_peer(store) {
-                asked = Some(now);
+                sent_at = Some(now);
                 let request = OperatorRequest::AddPeer { region, store };
                 runner.act(Action::Operator { request })?;
             }
@@ -474,24 +477,24 @@ impl Runner {
     }
 
     /// Removes the peer on `store` or transfers leadership to it, retrying until that succeeds.
-    pub(super) fn ask_leader(&mut self, what: &str, store: StoreId) -> Outcome {
-        let mut asked = None;
-        self.wait(&format!("{what} {store}"), |runner| {
+    pub(super) fn remove_or_transfer(&mut self, what: &str, store: StoreId) -> Outcome {
+        let mut sent_at = None;
+        self.wait_until(&format!("{what} {store}"), |runner| {
             let leader = runner.leaders().last().map(|leader| leader.id);
             let is_done = match what {
                 "remove" => !runner.has_peer(store),
                 _ => leader == Some(store),
             };
             let now = runner.now();
-            let is_due = asked.is_none_or(|asked| now.since(asked) >= 300 * US_PER_MS);
+            let is_due = sent_at.is_none_or(|sent_at| now.since(sent_at) >= 300 * US_PER_MS);
             if let Some(leader) = leader.filter(|_| is_due && !is_done) {
-                asked = Some(now);
+                sent_at = Some(now);
                 let line = match what {
                     "remove" => format!("remove {store} via {leader}"),
                     _ => format!("transfer {store}"),
                 };
                 // The peer may already have been removed, so ignore errors.
-                drop(runner.scenario_line(&line));
+                drop(runner.execute_scenario_line(&line));
             }
             Ok(is_done)
         })

@@ -1,7 +1,7 @@
 //! Cluster-wide commands.
 
 use protocol::DiskKind;
-use types::action::{Action, STORES_MAX};
+use types::action::{Action, MAX_STORES};
 
 use super::{
     Definition, DisabledReason, FIND_SYMPTOM, HEAL, LESSONS, Needs, OWN_RAFT, PARTITION, PRESENT,
@@ -34,7 +34,7 @@ pub static ADD_STORE: Definition = Definition {
     label: "action-add-store",
     shortcut: "A",
     ..Definition::new(
-        |state, ()| match state.stores().len() as u64 >= STORES_MAX {
+        |state, ()| match state.stores().len() as u64 >= MAX_STORES {
             true => Err(DisabledReason::TooManyStores),
             false => Ok(Msg::Act(Action::AddStore)),
         },
@@ -47,17 +47,25 @@ pub static RESET: Definition = Definition {
     icon: "reset",
     label: "action-reset",
     question: Some("confirm-reset"),
-    ..Definition::new(|_, ()| Ok(Msg::Cluster(ClusterMsg::Reset { as_asked: false })))
+    ..Definition::new(|_, ()| {
+        Ok(Msg::Cluster(ClusterMsg::Reset {
+            use_url_settings: false,
+        }))
+    })
 };
 
 /// Wipes every disk and restarts the cluster with the URL's settings. The banner offers this if the
 /// cluster's settings differ.
-pub static RESET_AS_ASKED: Definition = Definition {
+pub static RESET_TO_URL: Definition = Definition {
     id: "reset-as-asked",
     icon: "reset",
     label: "action-reset-as-asked",
     question: Some("confirm-reset-as-asked"),
-    ..Definition::new(|_, ()| Ok(Msg::Cluster(ClusterMsg::Reset { as_asked: true })))
+    ..Definition::new(|_, ()| {
+        Ok(Msg::Cluster(ClusterMsg::Reset {
+            use_url_settings: true,
+        }))
+    })
 };
 
 /// Opens the form of a new cluster.

@@ -38,13 +38,13 @@ pub enum DisabledReason {
     /// The store has a peer of the region.
     HasPeer,
     /// The store leads the region.
-    Leads,
+    IsLeader,
     /// The peer is the only one in the region.
     OnlyPeer,
     /// Its peer is a learner, which has no vote.
     Learner,
     /// The other peers do not form a quorum without this one.
-    Needed,
+    NeededForQuorum,
     /// If this peer were removed, too few of the other voters would run.
     TooFewLeft,
     /// Like `TooFewLeft`, but the missing voters were wiped or removed and cannot be restarted.
@@ -70,9 +70,9 @@ pub enum DisabledReason {
     /// The scheduler does not replace replicas.
     NoRepair,
     /// No running store can take the replica.
-    NowhereToGo,
+    NoTargetStore,
     /// The store is already isolated.
-    Alone,
+    AlreadyIsolated,
     /// The cluster has the maximum number of stores.
     TooManyStores,
     /// The store is the only one in the cluster.
@@ -92,15 +92,15 @@ pub enum DisabledReason {
     /// The region has no keys, so it cannot be split in half.
     NoKeys,
     /// The link has this property already.
-    LinkIsSo,
+    LinkUnchanged,
     /// The message is no longer in flight.
     Arrived,
     /// The user holds the message already.
-    InHand,
+    AlreadyHeld,
     /// The message's link is clogged.
     Clogged,
     /// Both copies of the message are in flight.
-    Doubled,
+    AlreadyDuplicated,
 }
 
 impl DisabledReason {
@@ -111,8 +111,8 @@ impl DisabledReason {
         match self {
             Self::NoLeader => Some(WhyTopic::NoLeader),
             Self::SchedulerDown | Self::SchedulerPaused => Some(WhyTopic::Role(StoreId::SCHEDULER)),
-            Self::Down | Self::Paused | Self::NoPeer | Self::Leads => store.map(WhyTopic::Role),
-            Self::Alone => store.map(WhyTopic::Cut),
+            Self::Down | Self::Paused | Self::NoPeer | Self::IsLeader => store.map(WhyTopic::Role),
+            Self::AlreadyIsolated => store.map(WhyTopic::Cut),
             _ => None,
         }
     }
@@ -137,10 +137,10 @@ impl DisabledReason {
             Self::NoPeer => "why-no-peer",
             Self::PeerPending => "why-peer-pending",
             Self::HasPeer => "why-has-peer",
-            Self::Leads => "why-leads",
+            Self::IsLeader => "why-leads",
             Self::OnlyPeer => "why-only-peer",
             Self::Learner => "why-learner",
-            Self::Needed => "why-needed",
+            Self::NeededForQuorum => "why-needed",
             Self::TooFewLeft => "why-too-few-left",
             Self::VotersGone => "why-voters-gone",
             Self::Changing => "why-changing",
@@ -153,8 +153,8 @@ impl DisabledReason {
             Self::Up => "menu-is-up",
             Self::NoPartition => "menu-no-partition",
             Self::NoRepair => "why-no-repair",
-            Self::NowhereToGo => "why-nowhere-to-go",
-            Self::Alone => "why-alone",
+            Self::NoTargetStore => "why-nowhere-to-go",
+            Self::AlreadyIsolated => "why-alone",
             Self::TooManyStores => "why-too-many-stores",
             Self::LastStore => "why-last-store",
             Self::HoldsPeers => "why-holds-peers",
@@ -164,11 +164,11 @@ impl DisabledReason {
             Self::NoWorkload => "why-no-workload",
             Self::KeyOutside => "why-key-outside",
             Self::NoKeys => "why-no-keys",
-            Self::LinkIsSo => "why-link-is-so",
+            Self::LinkUnchanged => "why-link-is-so",
             Self::Arrived => "why-arrived",
-            Self::InHand => "why-in-hand",
+            Self::AlreadyHeld => "why-in-hand",
             Self::Clogged => "why-clogged",
-            Self::Doubled => "why-doubled",
+            Self::AlreadyDuplicated => "why-doubled",
         }
     }
 }

@@ -22,7 +22,7 @@ const SLOW: LinkChange = LinkChange::Latency(200);
 const LOSSY: LinkChange = LinkChange::Loss(300);
 
 /// The commands in the link menu.
-pub static ON_LINKS: &[&LinkCommand] = &[&SLOW_LINK, &LOSSY_LINK, &ONE_WAY, &USUAL_LINK];
+pub static ON_LINKS: &[&LinkCommand] = &[&SLOW_LINK, &LOSSY_LINK, &ONE_WAY, &RESET_LINK];
 
 /// Increases the latency of the links.
 pub static SLOW_LINK: LinkCommand = LinkCommand {
@@ -30,7 +30,7 @@ pub static SLOW_LINK: LinkCommand = LinkCommand {
     allowed_by: Some(Permission::Messages),
     icon: "hourglass",
     label: "link-slow",
-    ..Definition::new(|state, links| state.with_change(links, SLOW))
+    ..Definition::new(|state, links| state.change_links_msg(links, SLOW))
 };
 
 /// Drops a fraction of the messages.
@@ -39,7 +39,7 @@ pub static LOSSY_LINK: LinkCommand = LinkCommand {
     allowed_by: Some(Permission::Messages),
     icon: "x",
     label: "link-lossy",
-    ..Definition::new(|state, links| state.with_change(links, LOSSY))
+    ..Definition::new(|state, links| state.change_links_msg(links, LOSSY))
 };
 
 /// Drops all messages in the opposite direction.
@@ -62,7 +62,7 @@ pub static ONE_WAY: LinkCommand = LinkCommand {
             .filter(|way| !state.blocked().contains(way));
         ways.extend(new);
         if ways.len() == state.blocked().len() {
-            return Err(DisabledReason::LinkIsSo);
+            return Err(DisabledReason::LinkUnchanged);
         }
         small_sort::sort_by_key(&mut ways, |way| *way);
         Ok(Msg::Act(Action::Block { ways }))
@@ -70,14 +70,14 @@ pub static ONE_WAY: LinkCommand = LinkCommand {
 };
 
 /// Resets the links to the cluster settings.
-pub static USUAL_LINK: LinkCommand = LinkCommand {
+pub static RESET_LINK: LinkCommand = LinkCommand {
     id: "usual-link",
     allowed_by: Some(Permission::Messages),
     icon: "heal",
     label: "link-usual",
     ..Definition::new(
         |state, links| match state.change_links(links, None).is_empty() {
-            true => Err(DisabledReason::LinkIsSo),
+            true => Err(DisabledReason::LinkUnchanged),
             false => Ok(Msg::Network(NetworkMsg::ChangeLinks(links, None))),
         },
     )
@@ -105,9 +105,9 @@ impl State {
         place.map_or((0.0, 0.0), |place| (place.at.x, place.at.y))
     }
 
-    fn with_change(&self, links: Links, change: LinkChange) -> Result<Msg, DisabledReason> {
-        match self.all_have(links, change) {
-            true => Err(DisabledReason::LinkIsSo),
+    fn change_links_msg(&self, links: Links, change: LinkChange) -> Result<Msg, DisabledReason> {
+        match self.all_links_have(links, change) {
+            true => Err(DisabledReason::LinkUnchanged),
             false => Ok(Msg::Network(NetworkMsg::ChangeLinks(links, Some(change)))),
         }
     }
@@ -117,12 +117,12 @@ impl State {
 mod tests {
     use types::{
         id::StoreId,
-        link::{LinkPlan, OwnLink},
+        link::{LinkOverride, LinkPlan},
     };
 
     use super::*;
     use crate::{
-        commands::tests::{acts, page},
+        commands::tests::{dispatch_actions, open_page},
         state::tests::frame,
     };
 
@@ -132,36 +132,42 @@ mod tests {
     #[test]
     fn link_presets_apply_and_reset() {
         let mut frame = frame(1_000);
-        let usual = LinkPlan::of(&frame.settings);
-        let lossy = LOSSY.on(usual);
+        let default = LinkPlan::from_settings(&frame.settings);
+        let lossy = LOSSY.on(default);
         let (from, to, plan) = (S1, S2, lossy);
-        frame.links = vec![OwnLink { from, to, plan }];
-        let mut state = page(frame);
+        frame.links = vec![LinkOverride { from, to, plan }];
+        let mut state = open_page(frame);
         let links = Links::Both(S1, S2);
         let slow = |from, to, plan| Action::Link {
             from,
             to,
             plan: Some(SLOW.on(plan)),
         };
-        let made = acts(&mut state, Msg::Run(SLOW_LINK.on(links)));
-        assert_eq!(made, [slow(S1, S2, lossy), slow(S2, S1, usual)]);
+        let actions = dispatch_actions(&mut state, Msg::Run(SLOW_LINK.on(links)));
+        assert_eq!(actions, [slow(S1, S2, lossy), slow(S2, S1, default)]);
         let again = state.availability(SLOW_LINK.on(links));
-        assert_eq!(again, Err(DisabledReason::LinkIsSo));
-        let back = acts(&mut state, Msg::Run(USUAL_LINK.on(Links::One(S1, S2))));
+        assert_eq!(again, Err(DisabledReason::LinkUnchanged));
+        let back = dispatch_actions(&mut state, Msg::Run(RESET_LINK.on(Links::One(S1, S2))));
         let (from, to, plan) = (S1, S2, None);
         assert_eq!(back, [Action::Link { from, to, plan }]);
-        let of_all = acts(&mut state, Msg::Run(LOSSY_LINK.on(Links::Of(S1))));
+        let of_all = dispatch_actions(&mut state, Msg::Run(LOSSY_LINK.on(Links::Of(S1))));
         assert_eq!(of_all.len(), 8);
     }
 
     #[test]
     fn one_way_blocks_reverse_direction() {
-        let mut state = page(frame(1_000));
+        let mut state = open_page(frame(1_000));
         let one_way = Msg::Run(ONE_WAY.on(Links::One(S1, S2)));
         let ways = vec![(S2, S1)];
-        assert_eq!(acts(&mut state, one_way.clone()), [Action::Block { ways }]);
-        assert_eq!(acts(&mut state, one_way), []);
-        let usual = Msg::Run(USUAL_LINK.on(Links::One(S1, S2)));
-        assert_eq!(acts(&mut state, usual), [Action::Block { ways: vec![] }]);
+        assert_eq!(
+            dispatch_actions(&mut state, one_way.clone()),
+            [Action::Block { ways }]
+        );
+        assert_eq!(dispatch_actions(&mut state, one_way), []);
+        let default = Msg::Run(RESET_LINK.on(Links::One(S1, S2)));
+        assert_eq!(
+            dispatch_actions(&mut state, default),
+            [Action::Block { ways: vec![] }]
+        );
     }
 }

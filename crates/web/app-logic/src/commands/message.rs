@@ -2,7 +2,7 @@
 
 use types::{
     action::{Action, MessageAction},
-    frame::Holder,
+    frame::HoldReason,
 };
 
 use super::{Definition, DisabledReason, Permission, Toggled};
@@ -49,7 +49,7 @@ pub static DELIVER: MessageCommand = MessageCommand {
         icon: "play",
         label: "action-release",
     }),
-    ..Definition::new(|state, message| state.handling(message, Handling::Deliver))
+    ..Definition::new(|state, message| state.handling_msg(message, Handling::Deliver))
 };
 
 /// Holds a message until it is released.
@@ -58,7 +58,7 @@ pub static HOLD: MessageCommand = MessageCommand {
     allowed_by: Some(Permission::Messages),
     icon: "pause",
     label: "action-hold",
-    ..Definition::new(|state, message| state.handling(message, Handling::Hold))
+    ..Definition::new(|state, message| state.handling_msg(message, Handling::Hold))
 };
 
 /// Delays a message by the shortest of [`DELAYS_MS`]. Its menu entry offers all of them.
@@ -67,7 +67,7 @@ pub static DELAY: MessageCommand = MessageCommand {
     allowed_by: Some(Permission::Messages),
     icon: "hourglass",
     label: "action-delay",
-    ..Definition::new(|state, message| state.handling(message, Handling::Delay(DELAYS_MS[0])))
+    ..Definition::new(|state, message| state.handling_msg(message, Handling::Delay(DELAYS_MS[0])))
 };
 
 /// Sends a second copy of a message.
@@ -77,7 +77,7 @@ pub static DUPLICATE: MessageCommand = MessageCommand {
     icon: "double",
     label: "action-double",
     shortcut: "D",
-    ..Definition::new(|state, message| state.handling(message, Handling::Duplicate))
+    ..Definition::new(|state, message| state.handling_msg(message, Handling::Duplicate))
 };
 
 /// Drops a message.
@@ -87,12 +87,12 @@ pub static DROP: MessageCommand = MessageCommand {
     icon: "x",
     label: "action-drop",
     shortcut: "Del",
-    ..Definition::new(|state, message| state.handling(message, Handling::Drop))
+    ..Definition::new(|state, message| state.handling_msg(message, Handling::Drop))
 };
 
 impl State {
     /// The message that `handling` sends to [`State::update`].
-    fn handling(&self, message: MessageKey, handling: Handling) -> Result<Msg, DisabledReason> {
+    fn handling_msg(&self, message: MessageKey, handling: Handling) -> Result<Msg, DisabledReason> {
         self.message_actions(message, handling)?;
         Ok(Msg::Message(MessageMsg::Handle(message, handling)))
     }
@@ -111,20 +111,20 @@ impl State {
         let message = self.message(key).ok_or(DisabledReason::Arrived)?;
         let holder = message.held.map(|held| held.by);
         let actions = match (handling, holder) {
-            (Handling::Deliver, Some(Holder::Link)) => return Err(DisabledReason::Clogged),
-            (Handling::Deliver, Some(Holder::Hand)) => vec![MessageAction::Release],
+            (Handling::Deliver, Some(HoldReason::Link)) => return Err(DisabledReason::Clogged),
+            (Handling::Deliver, Some(HoldReason::User)) => vec![MessageAction::Release],
             // A message of the user's own servers cannot arrive early.
             (Handling::Deliver, None) if self.watched.is_some() => {
                 return Err(DisabledReason::OwnServers);
             }
             (Handling::Deliver, None) => vec![MessageAction::Hold, MessageAction::Release],
-            (Handling::Hold | Handling::Delay(_), Some(Holder::Hand)) => {
-                return Err(DisabledReason::InHand);
+            (Handling::Hold | Handling::Delay(_), Some(HoldReason::User)) => {
+                return Err(DisabledReason::AlreadyHeld);
             }
             (Handling::Hold, _) => vec![MessageAction::Hold],
             (Handling::Delay(ms), _) => vec![MessageAction::Delay { ms }],
             (Handling::Duplicate, _) if self.message((id, !duplicate)).is_some() => {
-                return Err(DisabledReason::Doubled);
+                return Err(DisabledReason::AlreadyDuplicated);
             }
             (Handling::Duplicate, _) => vec![MessageAction::Double],
             (Handling::Drop, _) => vec![MessageAction::Drop],
@@ -151,8 +151,8 @@ mod tests {
     use crate::{
         commands::{
             DisabledReason, Handling,
-            shortcuts::{Focus, KeyPress, meaning},
-            tests::{acts, page},
+            shortcuts::{Focus, KeyPress, msg_for_key},
+            tests::{dispatch_actions, open_page},
         },
         motion::key,
         state::tests::{frame, message},
@@ -162,14 +162,14 @@ mod tests {
     use types::action::Action;
     use types::frame::MessageFrame;
 
-    fn paused(messages: Vec<MessageFrame>) -> Frame {
+    fn paused_frame(messages: Vec<MessageFrame>) -> Frame {
         let mut frame = frame(1_000);
         frame.pace.running = false;
         frame.messages = messages;
         frame
     }
 
-    fn held(by: Holder) -> MessageFrame {
+    fn held_message(by: HoldReason) -> MessageFrame {
         let since = VirtualTime::new(500);
         MessageFrame {
             held: Some(Held { since, by }),
@@ -181,7 +181,7 @@ mod tests {
         let message_key = key(&message(1, 0, 0));
         let action = |action| match action {
             Action::Message { action, .. } => action,
-            other => panic!("something else: {other:?}"),
+            other => panic!("unexpected action: {other:?}"),
         };
         let actions = state.message_actions(message_key, handling)?;
         Ok(actions.into_iter().map(action).collect())
@@ -189,37 +189,37 @@ mod tests {
 
     #[test]
     fn message_actions_depend_on_holder() {
-        let free = page(paused(vec![message(1, 100, 2_000)]));
+        let free = open_page(paused_frame(vec![message(1, 100, 2_000)]));
         let deliver = Ok(vec![MessageAction::Hold, MessageAction::Release]);
         assert_eq!(actions(&free, Handling::Deliver), deliver);
         assert_eq!(
             actions(&free, Handling::Drop),
             Ok(vec![MessageAction::Drop])
         );
-        let in_hand = page(paused(vec![held(Holder::Hand)]));
+        let held_by_user = open_page(paused_frame(vec![held_message(HoldReason::User)]));
         let release = Ok(vec![MessageAction::Release]);
-        assert_eq!(actions(&in_hand, Handling::Deliver), release);
+        assert_eq!(actions(&held_by_user, Handling::Deliver), release);
         assert_eq!(
-            actions(&in_hand, Handling::Hold),
-            Err(DisabledReason::InHand)
+            actions(&held_by_user, Handling::Hold),
+            Err(DisabledReason::AlreadyHeld)
         );
         assert_eq!(
-            actions(&in_hand, Handling::Delay(5)),
-            Err(DisabledReason::InHand)
+            actions(&held_by_user, Handling::Delay(5)),
+            Err(DisabledReason::AlreadyHeld)
         );
-        let clogged = page(paused(vec![held(Holder::Link)]));
+        let clogged = open_page(paused_frame(vec![held_message(HoldReason::Link)]));
         assert_eq!(
             actions(&clogged, Handling::Deliver),
             Err(DisabledReason::Clogged)
         );
         let mut copy = message(1, 100, 2_000);
         copy.duplicate = true;
-        let doubled = page(paused(vec![message(1, 100, 2_000), copy]));
+        let doubled = open_page(paused_frame(vec![message(1, 100, 2_000), copy]));
         assert_eq!(
             actions(&doubled, Handling::Duplicate),
-            Err(DisabledReason::Doubled)
+            Err(DisabledReason::AlreadyDuplicated)
         );
-        let empty = page(paused(Vec::new()));
+        let empty = open_page(paused_frame(Vec::new()));
         assert_eq!(
             actions(&empty, Handling::Drop),
             Err(DisabledReason::Arrived)
@@ -234,8 +234,8 @@ mod tests {
             held: false,
             focus: Focus::Page,
         };
-        let msg = meaning(&press, state);
-        msg.map_or_else(Vec::new, |msg| acts(state, msg))
+        let msg = msg_for_key(&press, state);
+        msg.map_or_else(Vec::new, |msg| dispatch_actions(state, msg))
     }
 
     #[test]
@@ -243,11 +243,11 @@ mod tests {
         let mut other = message(7, 0, 1_500);
         other.region = RegionId::new(2);
         let all = vec![message(1, 0, 3_000), message(2, 0, 2_000), other];
-        let mut state = page(paused(all));
+        let mut state = open_page(paused_frame(all));
         let nth = |state: &State| state.selected_message().map(|(id, _)| id.nth);
-        for (name, wanted) in [("n", 2), ("n", 1), ("n", 2), ("N", 1)] {
+        for (name, expected) in [("n", 2), ("n", 1), ("n", 2), ("N", 1)] {
             assert_eq!(press(&mut state, name), []);
-            assert_eq!(nth(&state), Some(wanted), "{name}");
+            assert_eq!(nth(&state), Some(expected), "{name}");
         }
         let (id, duplicate) = key(&message(1, 0, 0));
         let action = MessageAction::Drop;
@@ -263,14 +263,14 @@ mod tests {
 
     #[test]
     fn selecting_message_pauses_and_arrival_deselects() {
-        let mut running = paused(vec![message(1, 100, 2_000)]);
+        let mut running = paused_frame(vec![message(1, 100, 2_000)]);
         running.pace.running = true;
-        let mut state = page(running);
-        let picked = key(&message(1, 0, 0));
-        let effects = state.update(Event::Msg(Msg::Message(MessageMsg::Select(picked))), 0.0);
+        let mut state = open_page(running);
+        let selected = key(&message(1, 0, 0));
+        let effects = state.update(Event::Msg(Msg::Message(MessageMsg::Select(selected))), 0.0);
         assert!(effects.contains(&Effect::send(ToConductor::Run(Run::Pause))));
-        assert!(state.availability(HOLD.on(picked)).is_ok());
-        let next = protocol::FromConductor::Frame(Box::new(paused(Vec::new())));
+        assert!(state.availability(HOLD.on(selected)).is_ok());
+        let next = protocol::FromConductor::Frame(Box::new(paused_frame(Vec::new())));
         state.update(Event::Conductor(Box::new(next)), 1.0);
         assert_eq!(state.overlay, None);
     }

@@ -115,7 +115,7 @@ pub struct Group {
 pub static STORE_GROUPS: [&Group; 5] = [&CRASH_LATER, &LINKS, &DISK, &CLOCK, &REMOVAL];
 
 /// All store commands.
-fn about_stores() -> impl Iterator<Item = &'static StoreCommand> {
+fn store_commands() -> impl Iterator<Item = &'static StoreCommand> {
     let groups = STORE_GROUPS.iter().map(|group| group.commands);
     let all = [COMMON, WITH_PEER, WITHOUT_PEER, store::WITH_CHOICE];
     all.into_iter().chain(groups).flatten().copied()
@@ -123,10 +123,10 @@ fn about_stores() -> impl Iterator<Item = &'static StoreCommand> {
 
 /// The store command whose id matches the action's name, and the action's store.
 #[must_use]
-pub fn of(action: &Action) -> Option<(&'static StoreCommand, StoreId)> {
+pub fn for_action(action: &Action) -> Option<(&'static StoreCommand, StoreId)> {
     let name: &'static str = action.into();
-    about_stores()
-        .find(|one| one.id == name)
+    store_commands()
+        .find(|command| command.id == name)
         .zip(action.store())
 }
 
@@ -251,8 +251,8 @@ impl PartialEq for Command {
     fn eq(&self, other: &Self) -> bool {
         self.id() == other.id()
             && match (self, other) {
-                (Self::Message(_, one), Self::Message(_, other)) => one == other,
-                (Self::Links(_, one), Self::Links(_, other)) => one == other,
+                (Self::Message(_, this), Self::Message(_, other)) => this == other,
+                (Self::Links(_, this), Self::Links(_, other)) => this == other,
                 _ => self.store() == other.store(),
             }
     }
@@ -292,8 +292,12 @@ impl State {
     pub fn commands(&self, stores: &[StoreId]) -> Vec<Command> {
         let on = |store: &StoreId| {
             let store = *store;
-            let links = ON_LINKS.iter().map(move |one| one.on(Links::Of(store)));
-            about_stores().map(move |one| one.on(store)).chain(links)
+            let links = ON_LINKS
+                .iter()
+                .map(move |command| command.on(Links::Of(store)));
+            store_commands()
+                .map(move |command| command.on(store))
+                .chain(links)
         };
         let global = [
             ON_REGION,
@@ -305,7 +309,7 @@ impl State {
             workload::IN_DIALOG,
         ];
         let global = CLUSTER_MENU.into_iter().chain(global).flatten();
-        let global = global.map(|one| one.command());
+        let global = global.map(|command| command.command());
         stores.iter().flat_map(on).chain(global).collect()
     }
 
@@ -313,10 +317,12 @@ impl State {
     #[must_use]
     pub fn command(&self, command: Command) -> CommandView {
         match command {
-            Command::Global(definition) => self.show(command, definition, ()),
-            Command::Store(definition, store) => self.show(command, definition, store),
-            Command::Links(definition, links) => self.show(command, definition, links),
-            Command::Message(definition, message) => self.show(command, definition, message),
+            Command::Global(definition) => self.command_view(command, definition, ()),
+            Command::Store(definition, store) => self.command_view(command, definition, store),
+            Command::Links(definition, links) => self.command_view(command, definition, links),
+            Command::Message(definition, message) => {
+                self.command_view(command, definition, message)
+            }
         }
     }
 
@@ -336,25 +342,25 @@ impl State {
     /// Returns the reason if the command has since become disabled.
     pub fn confirmed(&self, command: Command) -> Result<Msg, DisabledReason> {
         match command {
-            Command::Global(definition) => self.checked(definition, ()),
-            Command::Store(definition, store) => self.checked(definition, store),
-            Command::Links(definition, links) => self.checked(definition, links),
-            Command::Message(definition, message) => self.checked(definition, message),
+            Command::Global(definition) => self.run_checked(definition, ()),
+            Command::Store(definition, store) => self.run_checked(definition, store),
+            Command::Links(definition, links) => self.run_checked(definition, links),
+            Command::Message(definition, message) => self.run_checked(definition, message),
         }
     }
 
-    fn show<T: Copy>(
+    fn command_view<T: Copy>(
         &self,
         command: Command,
         definition: &'static Definition<T>,
-        about: T,
+        target: T,
     ) -> CommandView {
         let toggled = definition.toggled.as_ref();
-        let (id, icon, label) = match toggled.filter(|toggled| (toggled.when)(self, about)) {
+        let (id, icon, label) = match toggled.filter(|toggled| (toggled.when)(self, target)) {
             Some(toggled) => (toggled.id, toggled.icon, toggled.label),
             None => (definition.id, definition.icon, definition.label),
         };
-        let result = self.checked(definition, about);
+        let result = self.run_checked(definition, target);
         CommandView {
             id,
             icon,
@@ -368,7 +374,7 @@ impl State {
         }
     }
 
-    fn checked<T>(&self, definition: &Definition<T>, about: T) -> Result<Msg, DisabledReason> {
+    fn run_checked<T>(&self, definition: &Definition<T>, target: T) -> Result<Msg, DisabledReason> {
         let is_open = self.phase == Phase::Open;
         let options = &self.setup.options;
         if definition
@@ -383,12 +389,12 @@ impl State {
                 let is_for_stores =
                     self.scheduler().is_some() && FOR_OWN_STORES.contains(&definition.id);
                 match is_for_stores || FOR_OWN_SERVERS.contains(&definition.id) {
-                    true => (definition.run)(self, about),
+                    true => (definition.run)(self, target),
                     false => Err(DisabledReason::OwnServers),
                 }
             }
             Needs::Present if self.is_read_only() => Err(DisabledReason::InThePast),
-            _ => (definition.run)(self, about),
+            _ => (definition.run)(self, target),
         }
     }
 }

@@ -73,7 +73,7 @@ pub static ISOLATE: StoreCommand = StoreCommand {
         |state, store| match state.split_groups(|other| *other == store) {
             Some(_) => Ok(Msg::Network(NetworkMsg::Isolate(store))),
             None if state.stores().len() < 2 => Err(DisabledReason::LastStore),
-            None => Err(DisabledReason::Alone),
+            None => Err(DisabledReason::AlreadyIsolated),
         },
     )
 };
@@ -84,7 +84,7 @@ pub static DROP_SENT: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Partition),
     icon: "mute",
     label: "action-mute",
-    ..Definition::new(|state, store| Ok(Msg::Act(state.block(|from, _| from == store))))
+    ..Definition::new(|state, store| Ok(Msg::Act(state.block_links(|from, _| from == store))))
 };
 
 /// Drops everything that is sent to a store. It still sends.
@@ -93,17 +93,19 @@ pub static DROP_RECEIVED: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Partition),
     icon: "deaf",
     label: "action-deafen",
-    ..Definition::new(|state, store| Ok(Msg::Act(state.block(|_, to| to == store))))
+    ..Definition::new(|state, store| Ok(Msg::Act(state.block_links(|_, to| to == store))))
 };
 
 impl State {
-    /// Blocks all links between stores for which `fits` is true, and keeps those that are blocked
-    /// already.
-    pub(crate) fn block(&self, fits: impl Fn(StoreId, StoreId) -> bool) -> Action {
+    /// Blocks all links between stores for which `predicate` is true, and keeps those that are
+    /// already blocked.
+    pub(crate) fn block_links(&self, predicate: impl Fn(StoreId, StoreId) -> bool) -> Action {
         let stores = self.stores();
         let mut ways = self.blocked().to_vec();
         for &from in &stores {
-            let others = stores.iter().filter(|to| **to != from && fits(from, **to));
+            let others = stores
+                .iter()
+                .filter(|to| **to != from && predicate(from, **to));
             ways.extend(others.map(|to| (from, *to)));
         }
         small_sort::sort_by_key(&mut ways, |way| *way);
@@ -113,11 +115,11 @@ impl State {
 
     /// Blocks or unblocks every link of the scheduler, and does not change links between stores.
     fn cut_scheduler(&self) -> Action {
-        let is_its_own = |way: &(StoreId, StoreId)| way.0.min(way.1) == StoreId::SCHEDULER;
+        let is_scheduler_link = |way: &(StoreId, StoreId)| way.0.min(way.1) == StoreId::SCHEDULER;
         let mut ways = self.blocked().to_vec();
-        ways.retain(|way| !is_its_own(way));
+        ways.retain(|way| !is_scheduler_link(way));
         if !self.is_scheduler_cut() {
-            ways.extend(self.scheduler_ways());
+            ways.extend(self.scheduler_links());
         }
         small_sort::sort_by_key(&mut ways, |way| *way);
         Action::Block { ways }

@@ -6,7 +6,7 @@
 use bytes::Bytes;
 use types::{
     action::Action,
-    frame::Life,
+    frame::ProcessStatus,
     id::{RegionId, StoreId},
     raft::Role,
     scheduler::{OperatorRequest, OperatorStep},
@@ -51,7 +51,7 @@ pub static COMPACT: Definition = Definition {
         let region = state.shown_region()?.id;
         let leader = state.region_leader()?;
         let command = AdminCommand::CompactLog { keep: 0 };
-        Ok(Msg::Act(admin(leader, region, command)))
+        Ok(Msg::Act(admin_action(leader, region, command)))
     })
 };
 
@@ -66,15 +66,15 @@ pub static TRANSFER_LEADER: StoreCommand = StoreCommand {
         let region = state.shown_region()?;
         let peer = state.voter_on(region, to)?.id;
         state.ensure_not_paused(to)?;
-        state.must_not_lead(to)?;
+        state.leader_other_than(to)?;
         let region = region.id;
-        Ok(Msg::Act(match state.through()? {
-            Through::Scheduler => {
+        Ok(Msg::Act(match state.route()? {
+            Route::Scheduler => {
                 let request = OperatorRequest::TransferLeader { region, to };
                 Action::Operator { request }
             }
-            Through::Leader(leader) => {
-                admin(leader, region, AdminCommand::TransferLeader { to: peer })
+            Route::Leader(leader) => {
+                admin_action(leader, region, AdminCommand::TransferLeader { to: peer })
             }
         }))
     })
@@ -94,8 +94,12 @@ pub static CAMPAIGN: StoreCommand = StoreCommand {
         // A deposed leader may not know of its successor.
         match state.store(store).map(|own| (own.peer, own.role)) {
             Some((None, _)) => Err(DisabledReason::PeerPending),
-            Some((_, Role::Leader)) => Err(DisabledReason::Leads),
-            _ => Ok(Msg::Act(admin(store, region.id, AdminCommand::Campaign))),
+            Some((_, Role::Leader)) => Err(DisabledReason::IsLeader),
+            _ => Ok(Msg::Act(admin_action(
+                store,
+                region.id,
+                AdminCommand::Campaign,
+            ))),
         }
     })
 };
@@ -109,10 +113,10 @@ pub static SEND_SNAPSHOT: StoreCommand = StoreCommand {
     ..Definition::new(|state, store| {
         let region = state.shown_region()?;
         let to = peer_on(region, store)?.id;
-        let leader = state.must_not_lead(store)?;
-        state.others_commit(region, store)?;
+        let leader = state.leader_other_than(store)?;
+        state.ensure_quorum_without(region, store)?;
         let command = AdminCommand::SendSnapshot { to };
-        Ok(Msg::Act(admin(leader, region.id, command)))
+        Ok(Msg::Act(admin_action(leader, region.id, command)))
     })
 };
 
@@ -124,10 +128,10 @@ pub static ADD_PEER: StoreCommand = StoreCommand {
     label: "region-add",
     ..Definition::new(|state, store| {
         let region = state.shown_region()?;
-        state.can_add(region, store)?;
+        state.ensure_can_add(region, store)?;
         let settings = state.settings();
-        let wanted = settings.scheduler_options().max_replicas;
-        if settings.repair && region.peers.len() as u64 >= wanted {
+        let max_replicas = settings.scheduler_options().max_replicas;
+        if settings.repair && region.peers.len() as u64 >= max_replicas {
             return Err(DisabledReason::EnoughReplicas);
         }
         let region = region.id;
@@ -146,12 +150,12 @@ pub static MOVE_PEER: StoreCommand = StoreCommand {
         let others = state.stores().into_iter().filter(|to| *to != from);
         let mut moves = others.map(|to| state.move_peer(from, to));
         peer_on(state.shown_region()?, from)?;
-        state.members_change()?;
-        state.scheduler_up()?;
+        state.ensure_membership_can_change()?;
+        state.ensure_scheduler_up()?;
         // Any other reason concerns a target store, but the menu would show it for `from`.
         moves
             .find(Result::is_ok)
-            .ok_or(DisabledReason::NowhereToGo)??;
+            .ok_or(DisabledReason::NoTargetStore)??;
         let (x, y) = state.menu_position(from);
         Ok(Msg::Open(Overlay::StoreMenu(from, x, y)))
     })
@@ -169,26 +173,30 @@ pub static REMOVE_PEER: StoreCommand = StoreCommand {
         if region.peers.len() < 2 {
             return Err(DisabledReason::OnlyPeer);
         }
-        state.members_change()?;
-        state.others_stay_available(store)?;
+        state.ensure_membership_can_change()?;
+        state.ensure_safe_to_remove(store)?;
         let region = region.id;
-        match state.through()? {
-            Through::Scheduler => {
+        match state.route()? {
+            Route::Scheduler => {
                 let request = OperatorRequest::RemovePeer { region, store };
                 Ok(Msg::Act(Action::Operator { request }))
             }
             // If a leader removed itself, the others would have no leader for a while.
-            Through::Leader(leader) if leader == store => Err(DisabledReason::Leads),
-            Through::Leader(leader) => {
+            Route::Leader(leader) if leader == store => Err(DisabledReason::IsLeader),
+            Route::Leader(leader) => {
                 let step = OperatorStep::RemovePeer { peer };
-                Ok(Msg::Act(admin(leader, region, AdminCommand::Step(step))))
+                Ok(Msg::Act(admin_action(
+                    leader,
+                    region,
+                    AdminCommand::Step(step),
+                )))
             }
         }
     })
 };
 
 /// Where membership changes and leader transfers are sent.
-enum Through {
+enum Route {
     Scheduler,
     Leader(StoreId),
 }
@@ -202,7 +210,7 @@ impl State {
     pub fn move_peer(&self, from: StoreId, to: StoreId) -> Result<Action, DisabledReason> {
         let region = self.shown_region()?;
         peer_on(region, from)?;
-        self.can_add(region, to)?;
+        self.ensure_can_add(region, to)?;
         let region = region.id;
         let request = OperatorRequest::MovePeer { region, from, to };
         Ok(Action::Operator { request })
@@ -215,14 +223,18 @@ impl State {
     /// Returns the reason if the split is not possible now.
     pub fn split_at(&self, key: &str) -> Result<Action, DisabledReason> {
         let region = self.shown_region()?;
-        self.scheduler_up()?;
+        self.ensure_scheduler_up()?;
         let key = (!key.is_empty()).then(|| Bytes::copy_from_slice(key.as_bytes()));
         if let Some(key) = &key
             && (!region.contains(key) || *key == region.start)
         {
             return Err(DisabledReason::KeyOutside);
         }
-        if key.is_none() && self.reported().is_some_and(|one| one.size == Some(0)) {
+        if key.is_none()
+            && self
+                .reported_region()
+                .is_some_and(|entry| entry.size == Some(0))
+        {
             return Err(DisabledReason::NoKeys);
         }
         let region = region.id;
@@ -234,17 +246,17 @@ impl State {
         self.region().ok_or(DisabledReason::NotOpen)
     }
 
-    fn can_add(&self, region: &Region, store: StoreId) -> Result<(), DisabledReason> {
+    fn ensure_can_add(&self, region: &Region, store: StoreId) -> Result<(), DisabledReason> {
         if region.peer_on(store).is_some() {
             return Err(DisabledReason::HasPeer);
         }
-        self.members_change()?;
-        self.scheduler_up()?;
+        self.ensure_membership_can_change()?;
+        self.ensure_scheduler_up()?;
         self.ensure_not_paused(store)
     }
 
     /// Checks that the members of this cluster can change.
-    pub(super) fn members_change(&self) -> Result<(), DisabledReason> {
+    pub(super) fn ensure_membership_can_change(&self) -> Result<(), DisabledReason> {
         match self.settings().dialect().fixed_membership {
             true => Err(DisabledReason::FixedMembers),
             false => Ok(()),
@@ -261,25 +273,25 @@ impl State {
 
     /// Checks that the region can commit without the peer on `store`. A manually sent snapshot
     /// covers more than its receiver's log, and the other peers must commit that first.
-    fn others_commit(&self, region: &Region, store: StoreId) -> Result<(), DisabledReason> {
+    fn ensure_quorum_without(&self, region: &Region, store: StoreId) -> Result<(), DisabledReason> {
         let stores = region.peers.iter().map(|peer| peer.store);
         let others: Vec<StoreId> = stores.filter(|other| *other != store).collect();
         match self.has_quorum(&others) {
             true => Ok(()),
-            false => Err(DisabledReason::Needed),
+            false => Err(DisabledReason::NeededForQuorum),
         }
     }
 
     /// Checks that a quorum would still be running without the peer on `store`. Otherwise the
     /// leader rejects the change.
-    fn others_stay_available(&self, store: StoreId) -> Result<(), DisabledReason> {
+    fn ensure_safe_to_remove(&self, store: StoreId) -> Result<(), DisabledReason> {
         let mut others = self.voting_stores();
         others.retain(|other| *other != store);
-        self.majority_runs(&others)
+        self.ensure_majority_running(&others)
     }
 
     /// Checks that a majority of `voters` is running.
-    pub(super) fn majority_runs(&self, voters: &[StoreId]) -> Result<(), DisabledReason> {
+    pub(super) fn ensure_majority_running(&self, voters: &[StoreId]) -> Result<(), DisabledReason> {
         let existing = voters.iter().filter(|voter| self.store(**voter).is_some());
         if !is_majority(existing.count(), voters.len()) {
             return Err(DisabledReason::VotersGone);
@@ -290,18 +302,18 @@ impl State {
         }
     }
 
-    fn through(&self) -> Result<Through, DisabledReason> {
-        match self.scheduler_up() {
-            Ok(()) => Ok(Through::Scheduler),
-            Err(_) => Ok(Through::Leader(self.region_leader()?)),
+    fn route(&self) -> Result<Route, DisabledReason> {
+        match self.ensure_scheduler_up() {
+            Ok(()) => Ok(Route::Scheduler),
+            Err(_) => Ok(Route::Leader(self.region_leader()?)),
         }
     }
 
-    pub(super) fn scheduler_up(&self) -> Result<(), DisabledReason> {
+    pub(super) fn ensure_scheduler_up(&self) -> Result<(), DisabledReason> {
         match self.process_state(StoreId::SCHEDULER) {
             None => Err(DisabledReason::NoScheduler),
-            Some(life) if is_alive(&life) => Ok(()),
-            Some(Life::Starting) => Err(DisabledReason::SchedulerStarting),
+            Some(status) if is_alive(&status) => Ok(()),
+            Some(ProcessStatus::Starting) => Err(DisabledReason::SchedulerStarting),
             Some(_) => Err(DisabledReason::SchedulerDown),
         }
     }
@@ -312,8 +324,8 @@ impl State {
     /// # Errors
     ///
     /// Returns the reason why the scheduler cannot act.
-    pub(crate) fn scheduler_acts(&self) -> Result<(), DisabledReason> {
-        if self.process_state(StoreId::SCHEDULER) == Some(Life::Paused) {
+    pub(crate) fn ensure_scheduler_can_act(&self) -> Result<(), DisabledReason> {
+        if self.process_state(StoreId::SCHEDULER) == Some(ProcessStatus::Paused) {
             return Err(DisabledReason::SchedulerPaused);
         }
         if self.is_scheduler_cut() {
@@ -333,19 +345,19 @@ impl State {
         }
     }
 
-    pub(super) fn must_be_up(&self, store: StoreId) -> Result<(), DisabledReason> {
+    pub(super) fn ensure_up(&self, store: StoreId) -> Result<(), DisabledReason> {
         match self.process_state(store) {
-            Some(life) if is_alive(&life) => Ok(()),
-            Some(Life::Starting) => Err(DisabledReason::Starting),
+            Some(status) if is_alive(&status) => Ok(()),
+            Some(ProcessStatus::Starting) => Err(DisabledReason::Starting),
             Some(_) | None => Err(DisabledReason::Down),
         }
     }
 
     /// Checks that the store runs and is not paused.
     fn ensure_not_paused(&self, store: StoreId) -> Result<(), DisabledReason> {
-        self.must_be_up(store)?;
+        self.ensure_up(store)?;
         match self.process_state(store) {
-            Some(Life::Paused) => Err(DisabledReason::Paused),
+            Some(ProcessStatus::Paused) => Err(DisabledReason::Paused),
             _ => Ok(()),
         }
     }
@@ -356,9 +368,9 @@ impl State {
     }
 
     /// The store of the leader, if it is not `store`.
-    fn must_not_lead(&self, store: StoreId) -> Result<StoreId, DisabledReason> {
+    fn leader_other_than(&self, store: StoreId) -> Result<StoreId, DisabledReason> {
         match self.region_leader()? {
-            leader if leader == store => Err(DisabledReason::Leads),
+            leader if leader == store => Err(DisabledReason::IsLeader),
             leader => Ok(leader),
         }
     }
@@ -368,7 +380,7 @@ fn peer_on(region: &Region, store: StoreId) -> Result<PeerMeta, DisabledReason> 
     region.peer_on(store).ok_or(DisabledReason::NoPeer)
 }
 
-pub(super) fn admin(store: StoreId, region: RegionId, command: AdminCommand) -> Action {
+pub(super) fn admin_action(store: StoreId, region: RegionId, command: AdminCommand) -> Action {
     let request = AdminRequest { region, command };
     Action::Admin { store, request }
 }

@@ -4,7 +4,7 @@ use bytes::Bytes;
 use protocol::{FromConductor, ToConductor};
 use types::{
     action::Action,
-    frame::{Frame, Life, RegionFrame},
+    frame::{Frame, ProcessStatus, RegionFrame},
     id::{PeerId, RegionId, StoreId},
     raft::{Role, Term},
     scheduler::OperatorRequest,
@@ -14,8 +14,8 @@ use types::{
 use crate::{
     commands::{
         self, Command, DisabledReason,
-        shortcuts::{Focus, KeyPress, meaning},
-        tests::page,
+        shortcuts::{Focus, KeyPress, msg_for_key},
+        tests::open_page,
     },
     state::{
         PageNotice, State,
@@ -54,11 +54,11 @@ fn two_regions() -> Frame {
     for store in &mut frame.stores[3..] {
         store.peer = None;
     }
-    frame.scheduler = Some(Life::Up);
+    frame.scheduler = Some(ProcessStatus::Up);
     frame
 }
 
-fn sent(state: &mut State, msg: Msg) -> Vec<ToConductor> {
+fn dispatch(state: &mut State, msg: Msg) -> Vec<ToConductor> {
     let effects = state.update(Event::Msg(msg), 0.0);
     let sent = |effect| match effect {
         Effect::Send(message) => Some(*message),
@@ -71,39 +71,39 @@ fn sent(state: &mut State, msg: Msg) -> Vec<ToConductor> {
 fn action(state: &State, command: Command) -> Result<Action, DisabledReason> {
     match state.availability(command)? {
         Msg::Act(action) => Ok(action),
-        other => panic!("{command:?} became {other:?}"),
+        other => panic!("{command:?}: unexpected {other:?}"),
     }
 }
 
-fn operator(action: Result<Action, DisabledReason>) -> OperatorRequest {
+fn operator_request(action: Result<Action, DisabledReason>) -> OperatorRequest {
     match action {
         Ok(Action::Operator { request }) => request,
-        other => panic!("it became {other:?}"),
+        other => panic!("expected an operator, got {other:?}"),
     }
 }
 
-fn asked(state: &State, command: Command) -> (StoreId, AdminCommand) {
+fn admin_request(state: &State, command: Command) -> (StoreId, AdminCommand) {
     match action(state, command) {
         Ok(Action::Admin { store, request }) => {
             assert_eq!(request.region, RegionId::new(2));
             (store, request.command)
         }
-        other => panic!("{command:?} became {other:?}"),
+        other => panic!("{command:?}: unexpected {other:?}"),
     }
 }
 
 #[test]
 fn region_navigation_stops_at_ends() {
-    let mut state = page(two_regions());
-    let shown = sent(
+    let mut state = open_page(two_regions());
+    let shown = dispatch(
         &mut state,
-        Msg::Region(RegionMsg::ShowBeside { next: false }),
+        Msg::Region(RegionMsg::ShowAdjacent { next: false }),
     );
     assert_eq!(shown, [ToConductor::Show(RegionId::new(1))]);
     assert_eq!(
-        sent(
+        dispatch(
             &mut state,
-            Msg::Region(RegionMsg::ShowBeside { next: true })
+            Msg::Region(RegionMsg::ShowAdjacent { next: true })
         ),
         []
     );
@@ -111,32 +111,32 @@ fn region_navigation_stops_at_ends() {
 
 #[test]
 fn selecting_region_closes_menu() {
-    let mut state = page(two_regions());
+    let mut state = open_page(two_regions());
     state.overlay = Some(Overlay::RegionMenu);
-    let shown = sent(&mut state, Msg::Region(RegionMsg::Show(RegionId::new(1))));
+    let shown = dispatch(&mut state, Msg::Region(RegionMsg::Show(RegionId::new(1))));
     assert_eq!(shown, [ToConductor::Show(RegionId::new(1))]);
     assert_eq!(state.overlay, None);
 }
 
 #[test]
 fn requests_go_to_running_scheduler() {
-    let state = page(two_regions());
+    let state = open_page(two_regions());
     let region = RegionId::new(2);
     assert_eq!(
-        operator(action(&state, commands::ADD_PEER.on(S4))),
+        operator_request(action(&state, commands::ADD_PEER.on(S4))),
         OperatorRequest::AddPeer { region, store: S4 }
     );
     assert_eq!(
-        operator(action(&state, commands::TRANSFER_LEADER.on(S2))),
+        operator_request(action(&state, commands::TRANSFER_LEADER.on(S2))),
         OperatorRequest::TransferLeader { region, to: S2 }
     );
     assert_eq!(
-        operator(action(&state, commands::REMOVE_PEER.on(S1))),
+        operator_request(action(&state, commands::REMOVE_PEER.on(S1))),
         OperatorRequest::RemovePeer { region, store: S1 }
     );
     let (from, to) = (S2, S4);
     assert_eq!(
-        operator(state.move_peer(from, to)),
+        operator_request(state.move_peer(from, to)),
         OperatorRequest::MovePeer { region, from, to }
     );
 }
@@ -145,26 +145,26 @@ fn requests_go_to_running_scheduler() {
 fn move_peer_requires_target_store() {
     let mut frame = two_regions();
     let moves =
-        |frame: &Frame, from| page(frame.clone()).availability(commands::MOVE_PEER.on(from));
+        |frame: &Frame, from| open_page(frame.clone()).availability(commands::MOVE_PEER.on(from));
     assert!(matches!(
         moves(&frame, S2),
         Ok(Msg::Open(Overlay::StoreMenu(S2, ..)))
     ));
     assert!(moves(&frame, S4).is_err());
     for store in &mut frame.stores[3..] {
-        store.life = Life::Crashed;
+        store.life = ProcessStatus::Crashed;
     }
     assert!(moves(&frame, S2).is_err());
 }
 
 #[test]
 fn split_key_must_be_empty_or_inside_region() {
-    let state = page(two_regions());
+    let state = open_page(two_regions());
     let region = RegionId::new(2);
     let split = |key| OperatorRequest::Split { region, key };
-    assert_eq!(operator(state.split_at("")), split(None));
+    assert_eq!(operator_request(state.split_at("")), split(None));
     let key = Some(Bytes::from_static(b"q"));
-    assert_eq!(operator(state.split_at("q")), split(key));
+    assert_eq!(operator_request(state.split_at("q")), split(key));
     for text in ["a", "m"] {
         let refused = state.split_at(text);
         assert_eq!(refused, Err(DisabledReason::KeyOutside), "{text}");
@@ -173,15 +173,15 @@ fn split_key_must_be_empty_or_inside_region() {
 
 #[test]
 fn without_scheduler_leader_handles_requests_needing_no_id() {
-    for (scheduler, why) in [
+    for (scheduler, reason) in [
         (None, DisabledReason::NoScheduler),
-        (Some(Life::Crashed), DisabledReason::SchedulerDown),
+        (Some(ProcessStatus::Crashed), DisabledReason::SchedulerDown),
     ] {
         let mut frame = two_regions();
         frame.scheduler = scheduler;
-        let state = page(frame);
+        let state = open_page(frame);
         let to = PeerId::new(12);
-        let transfer = asked(&state, commands::TRANSFER_LEADER.on(S2));
+        let transfer = admin_request(&state, commands::TRANSFER_LEADER.on(S2));
         assert_eq!(transfer, (S1, AdminCommand::TransferLeader { to }));
         assert!(action(&state, commands::REMOVE_PEER.on(S2)).is_ok());
         for command in [
@@ -189,71 +189,77 @@ fn without_scheduler_leader_handles_requests_needing_no_id() {
             commands::SPLIT.command(),
             commands::CANCEL_OPERATOR.command(),
         ] {
-            assert_eq!(action(&state, command), Err(why), "{command:?}");
+            assert_eq!(action(&state, command), Err(reason), "{command:?}");
         }
     }
 }
 
 #[test]
 fn compact_snapshot_and_campaign_go_to_peer() {
-    let state = page(two_regions());
-    let compact = asked(&state, commands::COMPACT.command());
+    let state = open_page(two_regions());
+    let compact = admin_request(&state, commands::COMPACT.command());
     assert_eq!(compact, (S1, AdminCommand::CompactLog { keep: 0 }));
     let to = PeerId::new(12);
-    let snapshot = asked(&state, commands::SEND_SNAPSHOT.on(S2));
+    let snapshot = admin_request(&state, commands::SEND_SNAPSHOT.on(S2));
     assert_eq!(snapshot, (S1, AdminCommand::SendSnapshot { to }));
-    let campaign = asked(&state, commands::CAMPAIGN.on(S2));
+    let campaign = admin_request(&state, commands::CAMPAIGN.on(S2));
     assert_eq!(campaign, (S2, AdminCommand::Campaign));
 }
 
 #[test]
 fn disabled_region_commands_have_reasons() {
     let mut frame = two_regions();
-    frame.stores[1].life = Life::Crashed;
-    let state = page(frame);
-    for (command, why) in [
+    frame.stores[1].life = ProcessStatus::Crashed;
+    let state = open_page(frame);
+    for (command, reason) in [
         (commands::ADD_PEER.on(S1), DisabledReason::HasPeer),
         (commands::REMOVE_PEER.on(S4), DisabledReason::NoPeer),
         (commands::REMOVE_PEER.on(S1), DisabledReason::TooFewLeft),
-        (commands::TRANSFER_LEADER.on(S1), DisabledReason::Leads),
+        (commands::TRANSFER_LEADER.on(S1), DisabledReason::IsLeader),
         (commands::TRANSFER_LEADER.on(S2), DisabledReason::Down),
-        (commands::SEND_SNAPSHOT.on(S1), DisabledReason::Leads),
-        (commands::CAMPAIGN.on(S1), DisabledReason::Leads),
+        (commands::SEND_SNAPSHOT.on(S1), DisabledReason::IsLeader),
+        (commands::CAMPAIGN.on(S1), DisabledReason::IsLeader),
         (commands::CAMPAIGN.on(S2), DisabledReason::Down),
         (commands::CAMPAIGN.on(S4), DisabledReason::NoPeer),
     ] {
-        assert_eq!(action(&state, command), Err(why), "{command:?}");
+        assert_eq!(action(&state, command), Err(reason), "{command:?}");
     }
     let mut frame = two_regions();
-    frame.stores[2].life = Life::Crashed;
+    frame.stores[2].life = ProcessStatus::Crashed;
     frame.regions[1].learners = vec![PeerId::new(13)];
     frame.settings.fixed_membership = types::settings::Override::On;
-    let state = page(frame);
+    let state = open_page(frame);
     let s3 = StoreId::new(3);
-    for (command, why) in [
+    for (command, reason) in [
         (commands::TRANSFER_LEADER.on(s3), DisabledReason::Learner),
         (commands::CAMPAIGN.on(s3), DisabledReason::Learner),
-        (commands::SEND_SNAPSHOT.on(S2), DisabledReason::Needed),
+        (
+            commands::SEND_SNAPSHOT.on(S2),
+            DisabledReason::NeededForQuorum,
+        ),
         (commands::ADD_PEER.on(S4), DisabledReason::FixedMembers),
         (commands::REMOVE_PEER.on(S2), DisabledReason::FixedMembers),
     ] {
-        assert_eq!(action(&state, command), Err(why), "{command:?}");
+        assert_eq!(action(&state, command), Err(reason), "{command:?}");
     }
     assert_eq!(state.move_peer(S2, S4), Err(DisabledReason::FixedMembers));
     assert!(action(&state, commands::SEND_SNAPSHOT.on(s3)).is_ok());
     let mut frame = two_regions();
-    frame.stores[1].life = Life::Paused;
-    let state = page(frame);
-    for (command, why) in [
+    frame.stores[1].life = ProcessStatus::Paused;
+    let state = open_page(frame);
+    for (command, reason) in [
         (commands::TRANSFER_LEADER.on(S2), DisabledReason::Paused),
         (commands::CAMPAIGN.on(S2), DisabledReason::Paused),
-        (commands::SEND_SNAPSHOT.on(s3), DisabledReason::Needed),
+        (
+            commands::SEND_SNAPSHOT.on(s3),
+            DisabledReason::NeededForQuorum,
+        ),
     ] {
-        assert_eq!(action(&state, command), Err(why), "{command:?}");
+        assert_eq!(action(&state, command), Err(reason), "{command:?}");
     }
     let mut frame = two_regions();
-    frame.stores[0].life = Life::Crashed;
-    let state = page(frame);
+    frame.stores[0].life = ProcessStatus::Crashed;
+    let state = open_page(frame);
     let refused = action(&state, commands::COMPACT.command());
     assert_eq!(refused, Err(DisabledReason::NoLeader));
 }
@@ -261,33 +267,33 @@ fn disabled_region_commands_have_reasons() {
 #[test]
 fn scheduler_crashes_and_starts_like_store() {
     let store = StoreId::SCHEDULER;
-    for (life, wanted) in [
-        (Life::Up, Action::Crash { store }),
-        (Life::Crashed, Action::Start { store }),
+    for (status, expected) in [
+        (ProcessStatus::Up, Action::Crash { store }),
+        (ProcessStatus::Crashed, Action::Start { store }),
     ] {
         let mut frame = two_regions();
-        frame.scheduler = Some(life);
-        let mut state = page(frame);
-        let sent = sent(&mut state, Msg::Store(StoreMsg::CrashOrStart(store)));
-        assert!(matches!(&sent[..], [ToConductor::Act { action, .. }] if *action == wanted));
+        frame.scheduler = Some(status);
+        let mut state = open_page(frame);
+        let sent = dispatch(&mut state, Msg::Store(StoreMsg::CrashOrStart(store)));
+        assert!(matches!(&sent[..], [ToConductor::Act { action, .. }] if *action == expected));
     }
 }
 
 #[test]
 fn only_stores_with_peer_vote() {
-    let state = page(two_regions());
-    assert_eq!(state.votes_of(&[S1, S2, S4]), 2);
+    let state = open_page(two_regions());
+    assert_eq!(state.count_voters(&[S1, S2, S4]), 2);
     assert_eq!((state.voters(), state.quorum()), (3, 2));
 }
 
 #[test]
 fn down_or_paused_stores_do_not_count_for_quorum() {
-    for life in [Life::Crashed, Life::Paused] {
+    for status in [ProcessStatus::Crashed, ProcessStatus::Paused] {
         let mut frame = two_regions();
-        assert!(page(frame.clone()).has_quorum(&[S1, S2]));
+        assert!(open_page(frame.clone()).has_quorum(&[S1, S2]));
         let store = frame.stores.iter_mut().find(|store| store.id == S2);
-        store.expect("it is there").life = life;
-        let state = page(frame);
+        store.expect("S2 should exist").life = status;
+        let state = open_page(frame);
         assert!(!state.has_quorum(&[S1, S2]));
         assert_eq!((state.running_voters(&[S1, S2]), state.voters()), (1, 3));
     }
@@ -296,10 +302,10 @@ fn down_or_paused_stores_do_not_count_for_quorum() {
 #[test]
 fn member_on_removed_store_is_still_voter() {
     let mut frame = two_regions();
-    let all = page(frame.clone()).voting_stores();
+    let all = open_page(frame.clone()).voting_stores();
     frame.stores.retain(|store| store.id != S2);
     assert!(all.contains(&S2));
-    assert_eq!(page(frame).voting_stores(), all);
+    assert_eq!(open_page(frame).voting_stores(), all);
 }
 
 #[test]
@@ -309,7 +315,7 @@ fn empty_region_splits_only_at_key() {
     for region in &mut frame.regions {
         region.size = Some(if region.region.id == shown { 0 } else { 1 });
     }
-    let mut state = page(frame);
+    let mut state = open_page(frame);
     assert_eq!(state.split_at(""), Err(DisabledReason::NoKeys));
     let offer = state.availability(commands::SPLIT.command());
     assert_eq!(offer, Ok(Msg::Open(Overlay::Split)));
@@ -322,7 +328,7 @@ fn add_peer_is_disabled_at_replica_target() {
     let refused = |change: &dyn Fn(&mut Frame)| {
         let mut frame = two_regions();
         change(&mut frame);
-        action(&page(frame), commands::ADD_PEER.on(S4))
+        action(&open_page(frame), commands::ADD_PEER.on(S4))
     };
     assert!(refused(&|_| {}).is_ok());
     let kept = |frame: &mut Frame| (frame.settings.repair, frame.settings.replicas) = (true, 3);
@@ -332,37 +338,37 @@ fn add_peer_is_disabled_at_replica_target() {
     assert!(refused(&missing).is_ok());
     let mut frame = two_regions();
     kept(&mut frame);
-    let state = page(frame);
+    let state = open_page(frame);
     assert!(state.move_peer(S2, S4).is_ok());
 }
 
 #[test]
 fn blocked_operator_reports_reason() {
-    let told = |change: &dyn Fn(&mut Frame)| {
+    let notice_for = |change: &dyn Fn(&mut Frame)| {
         let mut frame = two_regions();
         change(&mut frame);
-        let mut state = page(frame);
+        let mut state = open_page(frame);
         assert_eq!(
-            sent(&mut state, Msg::Run(commands::ADD_PEER.on(S4))).len(),
+            dispatch(&mut state, Msg::Run(commands::ADD_PEER.on(S4))).len(),
             1
         );
-        state.notices.pop().map(|told| told.what)
+        state.notices.pop().map(|notice| notice.what)
     };
-    assert_eq!(told(&|_| {}), None);
-    let waits = |why| Some(PageNotice::Waits(why));
+    assert_eq!(notice_for(&|_| {}), None);
+    let waits = |reason| Some(PageNotice::Waits(reason));
     let cut_off = |frame: &mut Frame| frame.blocked = vec![(S1, StoreId::SCHEDULER)];
-    assert_eq!(told(&cut_off), waits(DisabledReason::SchedulerCut));
-    let paused = |frame: &mut Frame| frame.scheduler = Some(Life::Paused);
-    assert_eq!(told(&paused), waits(DisabledReason::SchedulerPaused));
+    assert_eq!(notice_for(&cut_off), waits(DisabledReason::SchedulerCut));
+    let paused = |frame: &mut Frame| frame.scheduler = Some(ProcessStatus::Paused);
+    assert_eq!(notice_for(&paused), waits(DisabledReason::SchedulerPaused));
     let alone = |frame: &mut Frame| frame.cut = vec![vec![S1, S4], vec![S2, StoreId::new(3)]];
-    assert_eq!(told(&alone), waits(DisabledReason::NoQuorum));
-    let nobody = |frame: &mut Frame| frame.stores[0].role = Role::Follower;
-    assert_eq!(told(&nobody), waits(DisabledReason::NoLeader));
+    assert_eq!(notice_for(&alone), waits(DisabledReason::NoQuorum));
+    let leaderless = |frame: &mut Frame| frame.stores[0].role = Role::Follower;
+    assert_eq!(notice_for(&leaderless), waits(DisabledReason::NoLeader));
 }
 
 #[test]
 fn split_key_typed_before_render_is_kept() {
-    let mut state = page(two_regions());
+    let mut state = open_page(two_regions());
     let press = |key: &str| KeyPress {
         key: key.to_owned(),
         modified: false,
@@ -372,20 +378,20 @@ fn split_key_typed_before_render_is_kept() {
     };
     // The form is not rendered yet, so its field has no focus.
     for key in ["s", "p", "q"] {
-        let msg = meaning(&press(key), &state).expect("it means something");
-        assert_eq!(sent(&mut state, msg), [], "{key}");
+        let msg = msg_for_key(&press(key), &state).expect("key should be handled");
+        assert_eq!(dispatch(&mut state, msg), [], "{key}");
     }
     let typed = format!("{}r", state.forms.split_key);
-    sent(&mut state, Msg::Region(RegionMsg::TypeKey(typed)));
-    let msg = meaning(&press("Enter"), &state).expect("it means something");
-    let sent = sent(&mut state, msg);
+    dispatch(&mut state, Msg::Region(RegionMsg::TypeKey(typed)));
+    let msg = msg_for_key(&press("Enter"), &state).expect("key should be handled");
+    let sent = dispatch(&mut state, msg);
     let request = OperatorRequest::Split {
         region: RegionId::new(2),
         key: Some(Bytes::from_static(b"pqr")),
     };
-    let wanted = Action::Operator { request };
+    let expected = Action::Operator { request };
     assert!(
-        matches!(&sent[..], [ToConductor::Act { action, .. }] if *action == wanted),
+        matches!(&sent[..], [ToConductor::Act { action, .. }] if *action == expected),
         "{sent:?}"
     );
     assert_eq!(state.overlay, None);
@@ -394,7 +400,7 @@ fn split_key_typed_before_render_is_kept() {
 #[test]
 fn wiped_store_keeps_position_and_vote() {
     let mut frame = two_regions();
-    let mut state = page(frame.clone());
+    let mut state = open_page(frame.clone());
     let before = state.geometry();
     frame.stores.remove(1);
     frame.stores.push(store(6));
@@ -408,7 +414,7 @@ fn wiped_store_keeps_position_and_vote() {
         assert_eq!(at(&before, old), at(&after, new), "{old}");
     }
     assert!(state.voting_stores().contains(&S2));
-    assert_eq!(state.ring.place_of(S2), Some(StoreId::new(6)));
+    assert_eq!(state.ring.successor_of(S2), Some(StoreId::new(6)));
 }
 
 #[test]
@@ -418,7 +424,7 @@ fn remove_peer_does_not_advise_restarting_wiped_stores() {
         *wiped = store(wiped.id.get() + 3);
         wiped.peer = None;
     }
-    let reason = page(frame).availability(commands::REMOVE_PEER.on(S2));
+    let reason = open_page(frame).availability(commands::REMOVE_PEER.on(S2));
     assert_eq!(reason, Err(DisabledReason::VotersGone));
 }
 
@@ -427,18 +433,18 @@ fn disabled_reasons_describe_the_store_of_the_menu() {
     let mut frame = two_regions();
     frame.stores[1].peer = None;
     frame.stores[1].regions = 0;
-    frame.stores[3].life = Life::Starting;
-    frame.stores[4].life = Life::Crashed;
+    frame.stores[3].life = ProcessStatus::Starting;
+    frame.stores[4].life = ProcessStatus::Crashed;
     (frame.stores[2].role, frame.stores[2].term) = (Role::Leader, Term::new(5));
-    let state = page(frame);
+    let state = open_page(frame);
     for (command, reason) in [
-        (commands::MOVE_PEER.on(S1), DisabledReason::NowhereToGo),
+        (commands::MOVE_PEER.on(S1), DisabledReason::NoTargetStore),
         (commands::START.on(S4), DisabledReason::Starting),
         (commands::PAUSE.on(S4), DisabledReason::Starting),
         (commands::CAMPAIGN.on(S2), DisabledReason::PeerPending),
         (
             commands::CAMPAIGN.on(StoreId::new(3)),
-            DisabledReason::Leads,
+            DisabledReason::IsLeader,
         ),
         (commands::REMOVE_STORE.on(S2), DisabledReason::HoldsPeers),
     ] {

@@ -43,15 +43,15 @@ pub static BALANCE: Definition = Definition {
     label: "action-balance-on",
     shortcut: "B",
     toggled: Some(Toggled {
-        when: |state, ()| balances(state),
+        when: |state, ()| is_balancing(state),
         id: "balance",
         icon: "balance",
         label: "action-balance-off",
     }),
     ..Definition::new(|state, ()| {
-        state.scheduler_up()?;
-        let on = u64::from(!balances(state));
-        Ok(set([("balance_region", on), ("balance_leader", on)]))
+        state.ensure_scheduler_up()?;
+        let on = u64::from(!is_balancing(state));
+        Ok(set_msg([("balance_region", on), ("balance_leader", on)]))
     })
 };
 
@@ -71,15 +71,15 @@ pub static REPAIR: Definition = Definition {
         label: "action-repair-off",
     }),
     ..Definition::new(|state, ()| {
-        state.scheduler_up()?;
+        state.ensure_scheduler_up()?;
         let settings = state.settings();
         if settings.repair {
-            return Ok(set([("repair", 0)]));
+            return Ok(set_msg([("repair", 0)]));
         }
         Ok(
             match settings.store_down_ms == Settings::default().store_down_ms {
-                true => set([("store_down_ms", LOST_AFTER_MS), ("repair", 1)]),
-                false => set([("repair", 1)]),
+                true => set_msg([("store_down_ms", LOST_AFTER_MS), ("repair", 1)]),
+                false => set_msg([("repair", 1)]),
             },
         )
     })
@@ -93,8 +93,8 @@ pub static CANCEL_OPERATOR: Definition = Definition {
     label: "region-cancel",
     ..Definition::new(|state, ()| {
         let region = state.region().ok_or(DisabledReason::NotOpen)?.id;
-        state.scheduler_up()?;
-        Ok(operator(OperatorRequest::Cancel { region }))
+        state.ensure_scheduler_up()?;
+        Ok(operator_msg(OperatorRequest::Cancel { region }))
     })
 };
 
@@ -105,8 +105,8 @@ pub static DRAIN_STORE: StoreCommand = StoreCommand {
     icon: "download",
     label: "action-empty",
     ..Definition::new(|state, store| {
-        state.can_be_drained(store)?;
-        Ok(operator(OperatorRequest::TakeOffline { store }))
+        state.ensure_drainable(store)?;
+        Ok(operator_msg(OperatorRequest::TakeOffline { store }))
     })
 };
 
@@ -117,45 +117,45 @@ pub static REUSE_STORE: StoreCommand = StoreCommand {
     icon: "check",
     label: "action-reuse",
     ..Definition::new(|state, store| {
-        state.scheduler_up()?;
-        Ok(operator(OperatorRequest::BringOnline { store }))
+        state.ensure_scheduler_up()?;
+        Ok(operator_msg(OperatorRequest::BringOnline { store }))
     })
 };
 
-fn balances(state: &State) -> bool {
+fn is_balancing(state: &State) -> bool {
     let settings = state.settings();
     settings.balance_region || settings.balance_leader
 }
 
-fn set<const N: usize>(settings: [(&'static str, u64); N]) -> Msg {
+fn set_msg<const N: usize>(settings: [(&'static str, u64); N]) -> Msg {
     Msg::Cluster(ClusterMsg::Set(settings.to_vec()))
 }
 
-fn operator(request: OperatorRequest) -> Msg {
+fn operator_msg(request: OperatorRequest) -> Msg {
     Msg::Act(Action::Operator { request })
 }
 
 impl State {
     /// Checks that each replica on the store can move to another store or is surplus.
-    fn can_be_drained(&self, store: StoreId) -> Result<(), DisabledReason> {
-        self.scheduler_up()?;
-        self.members_change()?;
+    fn ensure_drainable(&self, store: StoreId) -> Result<(), DisabledReason> {
+        self.ensure_scheduler_up()?;
+        self.ensure_membership_can_change()?;
         if !self.settings().repair {
             return Err(DisabledReason::NoRepair);
         }
         let frame = self.frame.as_ref().ok_or(DisabledReason::NotOpen)?;
-        let wanted = frame.settings.scheduler_options().max_replicas;
-        let takes = |one: &StoreFrame| {
-            one.id != store && is_alive(&one.life) && !self.draining.contains(&one.id)
+        let max_replicas = frame.settings.scheduler_options().max_replicas;
+        let is_target = |other: &StoreFrame| {
+            other.id != store && is_alive(&other.life) && !self.draining.contains(&other.id)
         };
         let is_stuck = |region: &Region| {
-            let mut others = frame.stores.iter().filter(|one| takes(one));
+            let mut others = frame.stores.iter().filter(|other| is_target(other));
             region.peer_on(store).is_some()
-                && region.peers.len() as u64 <= wanted
-                && others.all(|one| region.peer_on(one.id).is_some())
+                && region.peers.len() as u64 <= max_replicas
+                && others.all(|other| region.peer_on(other.id).is_some())
         };
-        match frame.regions.iter().any(|one| is_stuck(&one.region)) {
-            true => Err(DisabledReason::NowhereToGo),
+        match frame.regions.iter().any(|other| is_stuck(&other.region)) {
+            true => Err(DisabledReason::NoTargetStore),
             false => Ok(()),
         }
     }

@@ -40,7 +40,7 @@ pub enum Focus {
 
 /// The message for a key press, or `None` if the browser should handle it.
 #[must_use]
-pub fn meaning(press: &KeyPress, state: &State) -> Option<Msg> {
+pub fn msg_for_key(press: &KeyPress, state: &State) -> Option<Msg> {
     // Only steps through time repeat while their key is held down.
     if press.held && !press.alt && !matches!(press.key.as_str(), "." | ",") {
         return None;
@@ -52,7 +52,7 @@ pub fn meaning(press: &KeyPress, state: &State) -> Option<Msg> {
         return None;
     }
     let is_plain = !press.modified && press.focus != Focus::Text && state.overlay.is_none();
-    if let Some(msg) = in_presenter(press, state).filter(|_| is_plain) {
+    if let Some(msg) = presenter_shortcut(press, state).filter(|_| is_plain) {
         return Some(msg);
     }
     if press.key == "Escape" {
@@ -63,8 +63,8 @@ pub fn meaning(press: &KeyPress, state: &State) -> Option<Msg> {
     }
     if press.alt && press.focus != Focus::Text && state.overlay.is_none() {
         return match press.key.as_str() {
-            "ArrowLeft" => Some(Msg::Region(RegionMsg::ShowBeside { next: false })),
-            "ArrowRight" => Some(Msg::Region(RegionMsg::ShowBeside { next: true })),
+            "ArrowLeft" => Some(Msg::Region(RegionMsg::ShowAdjacent { next: false })),
+            "ArrowRight" => Some(Msg::Region(RegionMsg::ShowAdjacent { next: true })),
             _ => None,
         };
     }
@@ -72,7 +72,7 @@ pub fn meaning(press: &KeyPress, state: &State) -> Option<Msg> {
         return None;
     }
     if state.overlay == Some(Overlay::Split) && press.focus == Focus::Page {
-        return typed_early(&press.key, state);
+        return type_split_key(&press.key, state);
     }
     if matches!(
         state.overlay,
@@ -94,7 +94,7 @@ pub fn meaning(press: &KeyPress, state: &State) -> Option<Msg> {
     if (state.overlay == Some(Overlay::Shortcuts) || is_covered) && press.key != "?" {
         return None;
     }
-    if let Some(msg) = on_message(press, state) {
+    if let Some(msg) = message_shortcut(press, state) {
         return Some(msg);
     }
     let tool = state.partition.tool;
@@ -110,14 +110,14 @@ pub fn meaning(press: &KeyPress, state: &State) -> Option<Msg> {
         "Enter" if tool == Tool::Voters && press.focus == Focus::Page => {
             Some(Msg::Region(RegionMsg::ChangeVoters))
         }
-        key if state.appearance.letters => letter(key, state),
+        key if state.appearance.letters => letter_shortcut(key, state),
         _ => None,
     }
 }
 
 /// The user may type faster than the form opens. Its only field gets the characters typed before it
 /// has the focus.
-fn typed_early(key: &str, state: &State) -> Option<Msg> {
+fn type_split_key(key: &str, state: &State) -> Option<Msg> {
     match key {
         "Enter" => Some(Msg::Region(RegionMsg::Split)),
         key if key.chars().count() == 1 => Some(Msg::Region(RegionMsg::TypeKey(format!(
@@ -129,10 +129,10 @@ fn typed_early(key: &str, state: &State) -> Option<Msg> {
 }
 
 /// Handles a single-character shortcut.
-fn letter(key: &str, state: &State) -> Option<Msg> {
+fn letter_shortcut(key: &str, state: &State) -> Option<Msg> {
     match key {
-        "n" => return Some(Msg::Message(MessageMsg::SelectBeside { next: true })),
-        "N" => return Some(Msg::Message(MessageMsg::SelectBeside { next: false })),
+        "n" => return Some(Msg::Message(MessageMsg::SelectAdjacent { next: true })),
+        "N" => return Some(Msg::Message(MessageMsg::SelectAdjacent { next: false })),
         _ => {}
     }
     let key = key.to_ascii_uppercase();
@@ -140,12 +140,12 @@ fn letter(key: &str, state: &State) -> Option<Msg> {
     let mut views = commands.map(|command| state.command(command));
     match views.find(|view| view.shortcut == key) {
         Some(view) => view.availability.ok(),
-        None => digit(&key, state),
+        None => digit_shortcut(&key, state),
     }
 }
 
 /// Handles a shortcut for the selected message, if one applies.
-fn on_message(press: &KeyPress, state: &State) -> Option<Msg> {
+fn message_shortcut(press: &KeyPress, state: &State) -> Option<Msg> {
     let command = match press.key.as_str() {
         "Enter" if press.focus == Focus::Page => &commands::DELIVER,
         "d" | "D" if state.appearance.letters => &commands::DUPLICATE,
@@ -156,7 +156,7 @@ fn on_message(press: &KeyPress, state: &State) -> Option<Msg> {
     state.availability(command.on(message)).ok()
 }
 
-fn digit(key: &str, state: &State) -> Option<Msg> {
+fn digit_shortcut(key: &str, state: &State) -> Option<Msg> {
     let number: u64 = key.parse().ok().filter(|_| key.len() == 1)?;
     let store = StoreId::try_from(number).ok()?;
     state
@@ -166,7 +166,7 @@ fn digit(key: &str, state: &State) -> Option<Msg> {
 }
 
 /// Handles a presenter view shortcut. Returns `None` if the key has its normal meaning.
-fn in_presenter(press: &KeyPress, state: &State) -> Option<Msg> {
+fn presenter_shortcut(press: &KeyPress, state: &State) -> Option<Msg> {
     let is_open = state.phase == Phase::Open && state.frame.is_some();
     match press.key.as_str() {
         "f" | "F" if state.appearance.letters && is_open => {
@@ -177,7 +177,7 @@ fn in_presenter(press: &KeyPress, state: &State) -> Option<Msg> {
         }
         _ if !state.presenter.on => None,
         "PageDown" | "ArrowRight" | "ArrowDown" => Some(Msg::Presenter(Present::Next)),
-        "PageUp" | "ArrowLeft" | "ArrowUp" => Some(Msg::Presenter(Present::Before)),
+        "PageUp" | "ArrowLeft" | "ArrowUp" => Some(Msg::Presenter(Present::Previous)),
         // The button for a black screen on a presentation remote.
         "." | "b" | "B" => Some(Msg::Time(TimeMsg::PlayOrPause)),
         _ => None,
@@ -187,7 +187,7 @@ fn in_presenter(press: &KeyPress, state: &State) -> Option<Msg> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use types::frame::Life;
+    use types::frame::ProcessStatus;
 
     use crate::state::{
         Phase,
@@ -210,20 +210,20 @@ mod tests {
     fn shortcuts_are_ignored_in_text_fields() {
         let state = State::new(Setup::default(), Theme::Auto, Lang::En);
         for key in [" ", ".", "k", "1", "?"] {
-            assert_eq!(meaning(&press(key, Focus::Text), &state), None, "{key}");
+            assert_eq!(msg_for_key(&press(key, Focus::Text), &state), None, "{key}");
         }
         assert_eq!(
-            meaning(&press(" ", Focus::Page), &state),
+            msg_for_key(&press(" ", Focus::Page), &state),
             Some(Msg::Time(TimeMsg::PlayOrPause))
         );
-        assert_eq!(meaning(&press(" ", Focus::Button), &state), None);
+        assert_eq!(msg_for_key(&press(" ", Focus::Button), &state), None);
     }
 
-    fn open() -> State {
+    fn ready_page() -> State {
         let mut state = State::new(Setup::default(), Theme::Auto, Lang::En);
         state.phase = Phase::Open;
         let mut frame = frame(1_000);
-        frame.scheduler = Some(Life::Up);
+        frame.scheduler = Some(ProcessStatus::Up);
         state.frame = Some(frame.into());
         state.selected = Some(StoreId::new(1));
         state
@@ -231,61 +231,61 @@ mod tests {
 
     #[test]
     fn shortcut_list_blocks_other_keys() {
-        let mut state = open();
+        let mut state = ready_page();
         state.overlay = Some(Overlay::Shortcuts);
         for key in ["k", "a", " ", "1", "h"] {
-            assert_eq!(meaning(&press(key, Focus::Page), &state), None, "{key}");
+            assert_eq!(msg_for_key(&press(key, Focus::Page), &state), None, "{key}");
         }
-        let again = meaning(&press("?", Focus::Page), &state);
+        let again = msg_for_key(&press("?", Focus::Page), &state);
         assert_eq!(again, Some(Msg::Open(Overlay::Shortcuts)));
     }
 
     #[test]
     fn held_key_repeats_only_for_steps() {
-        let state = open();
-        for (key, goes_on) in [("a", false), ("k", false), (" ", false), (".", true)] {
+        let state = ready_page();
+        for (key, repeats) in [("a", false), ("k", false), (" ", false), (".", true)] {
             let mut press = press(key, Focus::Page);
-            assert!(meaning(&press, &state).is_some(), "{key}");
+            assert!(msg_for_key(&press, &state).is_some(), "{key}");
             press.held = true;
-            assert_eq!(meaning(&press, &state).is_some(), goes_on, "{key}");
+            assert_eq!(msg_for_key(&press, &state).is_some(), repeats, "{key}");
         }
     }
 
     #[test]
     fn letter_shortcuts_can_be_disabled() {
-        let mut state = open();
+        let mut state = ready_page();
         state.appearance.letters = false;
         for key in ["a", "k", "1", "?", ".", "["] {
-            assert_eq!(meaning(&press(key, Focus::Page), &state), None, "{key}");
+            assert_eq!(msg_for_key(&press(key, Focus::Page), &state), None, "{key}");
         }
-        assert!(meaning(&press(" ", Focus::Page), &state).is_some());
+        assert!(msg_for_key(&press(" ", Focus::Page), &state).is_some());
     }
 
     #[test]
     fn region_menus_require_open_cluster() {
-        let mut state = open();
+        let mut state = ready_page();
         for (key, overlay) in [("s", Overlay::Split), ("g", Overlay::RegionMenu)] {
             state.phase = Phase::Open;
             let press = press(key, Focus::Page);
-            assert_eq!(meaning(&press, &state), Some(Msg::Open(overlay)));
+            assert_eq!(msg_for_key(&press, &state), Some(Msg::Open(overlay)));
             state.phase = Phase::Opening;
-            assert_eq!(meaning(&press, &state), None);
+            assert_eq!(msg_for_key(&press, &state), None);
         }
     }
 
     #[test]
     fn alt_arrows_switch_regions() {
         let state = State::new(Setup::default(), Theme::Auto, Lang::En);
-        for (key, behind) in [("ArrowLeft", false), ("ArrowRight", true)] {
+        for (key, next) in [("ArrowLeft", false), ("ArrowRight", true)] {
             let mut press = press(key, Focus::Page);
-            assert_eq!(meaning(&press, &state), None);
+            assert_eq!(msg_for_key(&press, &state), None);
             (press.alt, press.modified) = (true, true);
             assert_eq!(
-                meaning(&press, &state),
-                Some(Msg::Region(RegionMsg::ShowBeside { next: behind }))
+                msg_for_key(&press, &state),
+                Some(Msg::Region(RegionMsg::ShowAdjacent { next }))
             );
             press.focus = Focus::Text;
-            assert_eq!(meaning(&press, &state), None);
+            assert_eq!(msg_for_key(&press, &state), None);
         }
     }
 
@@ -293,9 +293,9 @@ mod tests {
     fn digits_select_only_existing_stores() {
         let state = State::new(Setup::default(), Theme::Auto, Lang::En);
         let five = Some(Msg::Store(StoreMsg::Select(Some(StoreId::new(5)))));
-        assert_eq!(meaning(&press("5", Focus::Page), &state), five);
-        assert_eq!(meaning(&press("6", Focus::Page), &state), None);
-        assert_eq!(meaning(&press("0", Focus::Page), &state), None);
+        assert_eq!(msg_for_key(&press("5", Focus::Page), &state), five);
+        assert_eq!(msg_for_key(&press("6", Focus::Page), &state), None);
+        assert_eq!(msg_for_key(&press("0", Focus::Page), &state), None);
     }
 
     #[test]
@@ -303,6 +303,6 @@ mod tests {
         let mut press = press("k", Focus::Text);
         press.modified = true;
         let search = Some(Msg::Open(Overlay::Search));
-        assert_eq!(meaning(&press, &open()), search);
+        assert_eq!(msg_for_key(&press, &ready_page()), search);
     }
 }

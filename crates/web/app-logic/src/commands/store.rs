@@ -2,7 +2,7 @@
 
 use types::{
     action::{Action, CrashMoment, Identity},
-    frame::Life,
+    frame::ProcessStatus,
     id::StoreId,
     time::ClockRate,
 };
@@ -65,7 +65,7 @@ pub static CRASH: StoreCommand = StoreCommand {
     label: "action-crash",
     done: "done-crash",
     shortcut: "K",
-    ..Definition::new(|state, store| match state.must_be_down(store) {
+    ..Definition::new(|state, store| match state.ensure_down(store) {
         Ok(()) => Err(DisabledReason::Down),
         Err(_) => Ok(Msg::Act(Action::Crash { store })),
     })
@@ -116,7 +116,7 @@ pub static START: StoreCommand = StoreCommand {
     done: "done-start",
     shortcut: "R",
     ..Definition::new(|state, store| {
-        state.must_be_down(store)?;
+        state.ensure_down(store)?;
         Ok(Msg::Act(Action::Start { store }))
     })
 };
@@ -136,7 +136,7 @@ pub static PAUSE: StoreCommand = StoreCommand {
         label: "action-resume",
     }),
     ..Definition::new(|state, store| {
-        state.must_be_up(store)?;
+        state.ensure_up(store)?;
         Ok(Msg::Act(match is_paused(state, store) {
             true => Action::Resume { store },
             false => Action::Pause { store },
@@ -169,13 +169,13 @@ pub static FILL_DISK: StoreCommand = StoreCommand {
     icon: "disk",
     label: "action-fill-disk",
     toggled: Some(Toggled {
-        when: is_full,
+        when: is_disk_full,
         id: "fill-disk",
         icon: "disk",
         label: "action-make-room",
     }),
     ..Definition::new(|state, store| {
-        let full = !is_full(state, store);
+        let full = !is_disk_full(state, store);
         Ok(Msg::Act(Action::FillDisk { store, full }))
     })
 };
@@ -188,7 +188,7 @@ pub static STALL_DISK: StoreCommand = StoreCommand {
     label: "action-stall-disk",
     done: "done-stall-disk",
     ..Definition::new(|state, store| {
-        state.must_be_up(store)?;
+        state.ensure_up(store)?;
         Ok(Msg::Act(Action::StallDisk { store }))
     })
 };
@@ -200,12 +200,12 @@ pub static SLOW_CLOCK: StoreCommand = StoreCommand {
     icon: "hourglass",
     label: "action-slow-clock",
     toggled: Some(Toggled {
-        when: |state, store| runs_at(state, store, ClockRate::HALF),
+        when: |state, store| has_clock_rate(state, store, ClockRate::HALF),
         id: "slow-clock",
         icon: "hourglass",
         label: "action-true-clock",
     }),
-    ..Definition::new(|state, store| Ok(drift(state, store, ClockRate::HALF)))
+    ..Definition::new(|state, store| Ok(toggle_clock_rate(state, store, ClockRate::HALF)))
 };
 
 /// Toggles a store's clock between double and normal speed.
@@ -215,12 +215,12 @@ pub static FAST_CLOCK: StoreCommand = StoreCommand {
     icon: "hourglass",
     label: "action-fast-clock",
     toggled: Some(Toggled {
-        when: |state, store| runs_at(state, store, ClockRate::DOUBLE),
+        when: |state, store| has_clock_rate(state, store, ClockRate::DOUBLE),
         id: "fast-clock",
         icon: "hourglass",
         label: "action-true-clock",
     }),
-    ..Definition::new(|state, store| Ok(drift(state, store, ClockRate::DOUBLE)))
+    ..Definition::new(|state, store| Ok(toggle_clock_rate(state, store, ClockRate::DOUBLE)))
 };
 
 /// Flips a bit in the row of a store's last entry.
@@ -231,7 +231,7 @@ pub static CORRUPT_ROW: StoreCommand = StoreCommand {
     label: "action-corrupt-row",
     done: "done-corrupt-row",
     ..Definition::new(|state, store| {
-        state.must_be_down(store)?;
+        state.ensure_down(store)?;
         let frame = state.store(store).ok_or(DisabledReason::NotOpen)?;
         let nth = frame.last.index.get();
         Ok(Msg::Act(Action::CorruptRow { store, nth }))
@@ -247,7 +247,7 @@ pub static WIPE: StoreCommand = StoreCommand {
     done: "done-wipe",
     question: Some("confirm-wipe"),
     ..Definition::new(|state, store| {
-        state.must_be_down(store)?;
+        state.ensure_down(store)?;
         let identity = Identity::New;
         Ok(Msg::Act(Action::Wipe { store, identity }))
     })
@@ -268,8 +268,8 @@ pub static REMOVE_STORE: StoreCommand = StoreCommand {
         // Membership decides. A store that is down may keep peers that were removed, and after a
         // reload it has reported none of its peers.
         let mut regions = state.frame.iter().flat_map(|frame| &frame.regions);
-        if state.is_member(store) || regions.any(|one| one.region.peer_on(store).is_some()) {
-            state.members_change()?;
+        if state.is_member(store) || regions.any(|entry| entry.region.peer_on(store).is_some()) {
+            state.ensure_membership_can_change()?;
             return Err(DisabledReason::HoldsPeers);
         }
         Ok(Msg::Act(Action::RemoveStore { store }))
@@ -290,33 +290,33 @@ fn crash_at(
 }
 
 fn is_paused(state: &State, store: StoreId) -> bool {
-    state.process_state(store) == Some(Life::Paused)
+    state.process_state(store) == Some(ProcessStatus::Paused)
 }
 
-fn is_full(state: &State, store: StoreId) -> bool {
+fn is_disk_full(state: &State, store: StoreId) -> bool {
     state.store(store).is_some_and(|store| store.disk_full)
 }
 
-fn runs_at(state: &State, store: StoreId, rate: ClockRate) -> bool {
+fn has_clock_rate(state: &State, store: StoreId, rate: ClockRate) -> bool {
     state
         .store(store)
         .is_some_and(|store| store.clock_rate == rate)
 }
 
 /// Sets a store's clock to `rate`, or back to normal if it already has that rate.
-fn drift(state: &State, store: StoreId, rate: ClockRate) -> Msg {
-    let rate = match runs_at(state, store, rate) {
-        true => ClockRate::TRUE,
+fn toggle_clock_rate(state: &State, store: StoreId, rate: ClockRate) -> Msg {
+    let rate = match has_clock_rate(state, store, rate) {
+        true => ClockRate::NORMAL,
         false => rate,
     };
     Msg::Act(Action::Drift { store, rate })
 }
 
 impl State {
-    fn must_be_down(&self, store: StoreId) -> Result<(), DisabledReason> {
+    fn ensure_down(&self, store: StoreId) -> Result<(), DisabledReason> {
         match self.process_state(store) {
-            Some(Life::Crashed | Life::Stopped(_)) => Ok(()),
-            Some(Life::Starting) => Err(DisabledReason::Starting),
+            Some(ProcessStatus::Crashed | ProcessStatus::Stopped(_)) => Ok(()),
+            Some(ProcessStatus::Starting) => Err(DisabledReason::Starting),
             _ => Err(DisabledReason::Up),
         }
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use protocol::{DiskKind, FromConductor, ToConductor};
 use types::{
     action::{Action, Identity},
-    frame::{Frame, Life, WhyTopic},
+    frame::{Frame, ProcessStatus, WhyTopic},
     id::StoreId,
     scheduler::OperatorRequest,
 };
@@ -27,7 +27,7 @@ use crate::{
 const S1: StoreId = StoreId::new(1);
 const S2: StoreId = StoreId::new(2);
 
-pub(crate) fn page(frame: Frame) -> State {
+pub(crate) fn open_page(frame: Frame) -> State {
     let mut state = State::new(Setup::default(), Theme::Auto, Lang::En);
     let cluster = state.setup.cluster.clone();
     for message in [
@@ -43,14 +43,14 @@ pub(crate) fn page(frame: Frame) -> State {
     state
 }
 
-fn scheduled() -> Frame {
+fn frame_with_scheduler() -> Frame {
     let mut frame = frame(1_000);
-    frame.scheduler = Some(Life::Up);
+    frame.scheduler = Some(ProcessStatus::Up);
     frame
 }
 
 /// The actions that the page sends to the cluster after `msg`.
-pub(crate) fn acts(state: &mut State, msg: Msg) -> Vec<Action> {
+pub(crate) fn dispatch_actions(state: &mut State, msg: Msg) -> Vec<Action> {
     actions(&state.update(Event::Msg(msg), 0.0))
 }
 
@@ -68,10 +68,10 @@ pub(crate) fn actions(effects: &[Effect]) -> Vec<Action> {
 
 #[test]
 fn disabled_store_commands_have_reasons() {
-    let mut frame = scheduled();
-    frame.stores[1].life = Life::Crashed;
-    let state = page(frame);
-    for (command, why) in [
+    let mut frame = frame_with_scheduler();
+    frame.stores[1].life = ProcessStatus::Crashed;
+    let state = open_page(frame);
+    for (command, reason) in [
         (commands::CRASH.on(S2), DisabledReason::Down),
         (commands::START.on(S1), DisabledReason::Up),
         (commands::PAUSE.on(S2), DisabledReason::Down),
@@ -80,25 +80,25 @@ fn disabled_store_commands_have_reasons() {
         (commands::DRAIN_STORE.on(S1), DisabledReason::NoRepair),
         (commands::REMOVE_STORE.on(S1), DisabledReason::HoldsPeers),
     ] {
-        assert_eq!(state.availability(command), Err(why), "{command:?}");
+        assert_eq!(state.availability(command), Err(reason), "{command:?}");
     }
-    let leads_to = |why: DisabledReason| why.topic(Some(S2));
-    assert_eq!(leads_to(DisabledReason::Down), Some(WhyTopic::Role(S2)));
+    let topic = |reason: DisabledReason| reason.topic(Some(S2));
+    assert_eq!(topic(DisabledReason::Down), Some(WhyTopic::Role(S2)));
     assert_eq!(
-        leads_to(DisabledReason::NoRepair),
+        topic(DisabledReason::NoRepair),
         None,
-        "a setting, no event"
+        "no event causes this reason"
     );
-    let mut nine = scheduled();
+    let mut nine = frame_with_scheduler();
     nine.stores.extend((6..=9).map(store));
-    let state = page(nine);
+    let state = open_page(nine);
     assert_eq!(
         state.availability(commands::ADD_STORE.command()),
         Err(DisabledReason::TooManyStores)
     );
-    let mut one = scheduled();
+    let mut one = frame_with_scheduler();
     one.stores.truncate(1);
-    let state = page(one);
+    let state = open_page(one);
     assert_eq!(
         state.availability(commands::REMOVE_STORE.on(S1)),
         Err(DisabledReason::LastStore)
@@ -107,10 +107,10 @@ fn disabled_store_commands_have_reasons() {
 
 #[test]
 fn destructive_commands_require_confirmation() {
-    let mut frame = scheduled();
-    frame.stores[0].life = Life::Crashed;
+    let mut frame = frame_with_scheduler();
+    frame.stores[0].life = ProcessStatus::Crashed;
     frame.region.peers.retain(|peer| peer.store != S2);
-    let mut state = page(frame);
+    let mut state = open_page(frame);
     let (store, identity) = (S1, Identity::New);
     for (command, action) in [
         (commands::WIPE.on(S1), Action::Wipe { store, identity }),
@@ -119,21 +119,24 @@ fn destructive_commands_require_confirmation() {
             Action::RemoveStore { store: S2 },
         ),
     ] {
-        let first = state.availability(command).expect("it is possible");
-        assert_eq!(acts(&mut state, first), []);
+        let first = state.availability(command).expect("command is available");
+        assert_eq!(dispatch_actions(&mut state, first), []);
         assert_eq!(state.overlay, Some(Overlay::Confirm(command)));
-        assert_eq!(acts(&mut state, Msg::Confirm(command)), [action]);
+        assert_eq!(
+            dispatch_actions(&mut state, Msg::Confirm(command)),
+            [action]
+        );
         assert_eq!(state.overlay, None);
     }
     let first = state
         .availability(commands::RESET.command())
-        .expect("it is possible");
-    assert_eq!(acts(&mut state, first), []);
+        .expect("command is available");
+    assert_eq!(dispatch_actions(&mut state, first), []);
     let effects = state.update(Event::Msg(Msg::Confirm(commands::RESET.command())), 0.0);
     let settings = state.settings();
     assert_eq!(
         effects,
-        [Effect::send(ToConductor::Renew {
+        [Effect::send(ToConductor::Reset {
             settings,
             is_paused: false
         })]
@@ -143,54 +146,57 @@ fn destructive_commands_require_confirmation() {
 #[test]
 fn student_server_0_is_not_scheduler() {
     let (mut frame, store) = (frame(1_000), StoreId::new(0));
-    (frame.stores[0].id, frame.stores[0].life) = (store, Life::Crashed);
-    let start = page(frame).availability(commands::START.on(store));
+    (frame.stores[0].id, frame.stores[0].life) = (store, ProcessStatus::Crashed);
+    let start = open_page(frame).availability(commands::START.on(store));
     assert!(start.is_ok(), "{start:?}");
-    let said = variants::action_on_servers(&Action::Crash { store });
-    assert_eq!(said.args, [("store".into(), "S0".into())]);
+    let message = variants::describe_server_action(&Action::Crash { store });
+    assert_eq!(message.args, [("store".into(), "S0".into())]);
 }
 
 #[test]
 fn pause_toggles_to_resume() {
-    let mut frame = scheduled();
-    let pause = page(frame.clone()).availability(commands::PAUSE.on(S1));
+    let mut frame = frame_with_scheduler();
+    let pause = open_page(frame.clone()).availability(commands::PAUSE.on(S1));
     assert_eq!(pause, Ok(Msg::Act(Action::Pause { store: S1 })));
-    frame.stores[0].life = Life::Paused;
-    let resume = page(frame).availability(commands::PAUSE.on(S1));
+    frame.stores[0].life = ProcessStatus::Paused;
+    let resume = open_page(frame).availability(commands::PAUSE.on(S1));
     assert_eq!(resume, Ok(Msg::Act(Action::Resume { store: S1 })));
 }
 
 #[test]
 fn mute_and_deafen_add_to_blocked_links() {
-    let mut frame = scheduled();
+    let mut frame = frame_with_scheduler();
     frame.stores.truncate(3);
     frame.blocked = vec![(S2, S1)];
-    let mut state = page(frame);
+    let mut state = open_page(frame);
     let s3 = StoreId::new(3);
     let mute = state
         .availability(commands::DROP_SENT.on(S1))
-        .expect("it is possible");
+        .expect("command is available");
     let ways = vec![(S1, S2), (S1, s3), (S2, S1)];
-    assert_eq!(acts(&mut state, mute), [Action::Block { ways }]);
+    assert_eq!(dispatch_actions(&mut state, mute), [Action::Block { ways }]);
     let deafen = state
         .availability(commands::DROP_RECEIVED.on(s3))
-        .expect("it is possible");
+        .expect("command is available");
     // No frame shows the first command yet, but it counts.
     let ways = vec![(S1, S2), (S1, s3), (S2, S1), (S2, s3)];
-    assert_eq!(acts(&mut state, deafen), [Action::Block { ways }]);
+    assert_eq!(
+        dispatch_actions(&mut state, deafen),
+        [Action::Block { ways }]
+    );
     assert_eq!(
         state.availability(commands::HEAL.command()),
         Ok(Msg::Network(NetworkMsg::Heal))
     );
     assert_eq!(
-        acts(&mut state, Msg::Network(NetworkMsg::Heal)),
+        dispatch_actions(&mut state, Msg::Network(NetworkMsg::Heal)),
         [Action::Heal]
     );
 }
 
 #[test]
 fn one_way_partition_blocks_far_side_senders() {
-    let mut state = page(scheduled());
+    let mut state = open_page(frame_with_scheduler());
     state.update(
         Event::Msg(Msg::Network(NetworkMsg::SelectTool(Tool::Partition))),
         0.0,
@@ -204,7 +210,7 @@ fn one_way_partition_blocks_far_side_senders() {
         .flat_map(|from| (1..=3).map(move |to| (from, StoreId::new(to))))
         .collect();
     assert_eq!(
-        acts(
+        dispatch_actions(
             &mut state,
             Msg::Network(NetworkMsg::Partition { one_way: true })
         ),
@@ -215,7 +221,7 @@ fn one_way_partition_blocks_far_side_senders() {
 
 #[test]
 fn line_partitions_only_if_it_separates_stores() {
-    let mut state = page(scheduled());
+    let mut state = open_page(frame_with_scheduler());
     let draw = |state: &mut State, from: Point, to: Point| {
         state.update(
             Event::Msg(Msg::Network(NetworkMsg::SelectTool(Tool::Partition))),
@@ -223,10 +229,15 @@ fn line_partitions_only_if_it_separates_stores() {
         );
         state.update(Event::Msg(Msg::Network(NetworkMsg::StartLine(from))), 0.0);
         state.update(Event::Msg(Msg::Network(NetworkMsg::MoveLine(to))), 0.0);
-        acts(state, Msg::Network(NetworkMsg::EndLine { one_way: false }))
+        dispatch_actions(state, Msg::Network(NetworkMsg::EndLine { one_way: false }))
     };
     let geometry = state.geometry();
-    let y = geometry.place(StoreId::new(2)).expect("it stands").at.y + 60.0;
+    let y = geometry
+        .place(StoreId::new(2))
+        .expect("store is placed")
+        .at
+        .y
+        + 60.0;
     let cut = draw(&mut state, Point::new(10.0, y), Point::new(1_000.0, y));
     let groups = vec![
         vec![S1, S2, StoreId::new(5)],
@@ -241,12 +252,12 @@ fn line_partitions_only_if_it_separates_stores() {
 
 #[test]
 fn canceled_line_clears_selection_unless_click() {
-    let mut state = page(scheduled());
+    let mut state = open_page(frame_with_scheduler());
     state.update(
         Event::Msg(Msg::Network(NetworkMsg::SelectTool(Tool::Partition))),
         0.0,
     );
-    let y = state.geometry().place(S2).expect("it stands").at.y + 60.0;
+    let y = state.geometry().place(S2).expect("store is placed").at.y + 60.0;
     let mut dropped = |from: f64, to: f64| {
         state.update(Event::Msg(Msg::Store(StoreMsg::Select(Some(S2)))), 0.0);
         state.update(
@@ -257,7 +268,7 @@ fn canceled_line_clears_selection_unless_click() {
             Event::Msg(Msg::Network(NetworkMsg::MoveLine(Point::new(to, y)))),
             0.0,
         );
-        let acts = acts(&mut state, Msg::Network(NetworkMsg::CancelLine));
+        let acts = dispatch_actions(&mut state, Msg::Network(NetworkMsg::CancelLine));
         assert_eq!((acts, state.partition.line), (Vec::new(), None));
         state.partition.far_side.iter().copied().collect::<Vec<_>>()
     };
@@ -267,7 +278,7 @@ fn canceled_line_clears_selection_unless_click() {
 
 #[test]
 fn short_drag_is_not_line() {
-    let mut state = page(scheduled());
+    let mut state = open_page(frame_with_scheduler());
     state.update(
         Event::Msg(Msg::Network(NetworkMsg::SelectTool(Tool::Partition))),
         0.0,
@@ -291,58 +302,58 @@ fn short_drag_is_not_line() {
 
 #[test]
 fn cutting_scheduler_preserves_other_links() {
-    let mut frame = scheduled();
+    let mut frame = frame_with_scheduler();
     frame.blocked = vec![(S1, S2)];
-    let mut state = page(frame.clone());
+    let mut state = open_page(frame.clone());
     let cut = state
         .availability(commands::CUT_SCHEDULER.command())
-        .expect("it is possible");
-    let done = acts(&mut state, cut);
+        .expect("command is available");
+    let done = dispatch_actions(&mut state, cut);
     let [Action::Block { ways }] = done.as_slice() else {
-        panic!("something else: {done:?}")
+        panic!("expected one block action, got {done:?}")
     };
     let between = |a: StoreId, b: StoreId| ways.contains(&(a, b)) && ways.contains(&(b, a));
     let all = state.stores();
     assert!(all.iter().all(|store| between(*store, StoreId::SCHEDULER)));
     assert!(ways.contains(&(S1, S2)) && ways.len() == 2 * all.len() + 1);
     frame.blocked.clone_from(ways);
-    let mut state = page(frame.clone());
+    let mut state = open_page(frame.clone());
     assert!(state.is_scheduler_cut());
     let join = state
         .availability(commands::CUT_SCHEDULER.command())
-        .expect("it is possible");
+        .expect("command is available");
     let ways = vec![(S1, S2)];
-    assert_eq!(acts(&mut state, join), [Action::Block { ways }]);
+    assert_eq!(dispatch_actions(&mut state, join), [Action::Block { ways }]);
     frame.scheduler = None;
-    let gone = page(frame).availability(commands::CUT_SCHEDULER.command());
+    let gone = open_page(frame).availability(commands::CUT_SCHEDULER.command());
     assert_eq!(gone, Err(DisabledReason::NoScheduler));
 }
 
 #[test]
 fn balance_and_drain_require_scheduler() {
-    let mut frame = scheduled();
-    let mut state = page(frame.clone());
+    let mut frame = frame_with_scheduler();
+    let mut state = open_page(frame.clone());
     let on = state
         .availability(commands::BALANCE.command())
-        .expect("it is possible");
+        .expect("command is available");
     let set = |name: &str, value: u64| Action::Set {
         name: name.to_owned(),
         value,
     };
     let both = |value| vec![set("balance_region", value), set("balance_leader", value)];
-    assert_eq!(acts(&mut state, on), both(1));
+    assert_eq!(dispatch_actions(&mut state, on), both(1));
     frame.settings.balance_leader = true;
     frame.settings.repair = true;
-    let mut state = page(frame.clone());
+    let mut state = open_page(frame.clone());
     let off = state
         .availability(commands::BALANCE.command())
-        .expect("it is possible");
-    assert_eq!(acts(&mut state, off), both(0));
+        .expect("command is available");
+    assert_eq!(dispatch_actions(&mut state, off), both(0));
     let request = OperatorRequest::TakeOffline { store: S1 };
-    let empty = state.availability(commands::DRAIN_STORE.on(S1));
-    assert_eq!(empty, Ok(Msg::Act(Action::Operator { request })));
+    let drain = state.availability(commands::DRAIN_STORE.on(S1));
+    assert_eq!(drain, Ok(Msg::Act(Action::Operator { request })));
     frame.scheduler = None;
-    let state = page(frame);
+    let state = open_page(frame);
     for command in [
         commands::BALANCE.command(),
         commands::REPAIR.command(),
@@ -358,7 +369,7 @@ fn balance_and_drain_require_scheduler() {
 
 #[test]
 fn drain_requires_target_for_each_replica() {
-    let mut frame = scheduled();
+    let mut frame = frame_with_scheduler();
     frame.settings.repair = true;
     frame.settings.replicas = 3;
     frame.region.peers.truncate(3);
@@ -371,39 +382,41 @@ fn drain_requires_target_for_each_replica() {
         joint: None,
     };
     frame.regions = vec![one.clone()];
-    let mut state = page(frame.clone());
-    let empty = |store: u64| commands::DRAIN_STORE.on(StoreId::new(store));
+    let mut state = open_page(frame.clone());
+    let drain = |store: u64| commands::DRAIN_STORE.on(StoreId::new(store));
     for store in [4, 5] {
-        assert!(state.availability(empty(1)).is_ok());
-        let msg = state.availability(empty(store)).expect("it holds nothing");
-        assert_eq!(acts(&mut state, msg).len(), 1);
+        assert!(state.availability(drain(1)).is_ok());
+        let msg = state
+            .availability(drain(store))
+            .expect("empty store is drainable");
+        assert_eq!(dispatch_actions(&mut state, msg).len(), 1);
     }
     assert_eq!(
-        state.availability(empty(1)),
-        Err(DisabledReason::NowhereToGo)
+        state.availability(drain(1)),
+        Err(DisabledReason::NoTargetStore)
     );
     let back = state
         .availability(commands::REUSE_STORE.on(StoreId::new(4)))
-        .expect("it can");
-    assert_eq!(acts(&mut state, back).len(), 1);
-    assert!(state.availability(empty(1)).is_ok());
+        .expect("command is available");
+    assert_eq!(dispatch_actions(&mut state, back).len(), 1);
+    assert!(state.availability(drain(1)).is_ok());
     // No other store is available for the replica.
     frame.stores.truncate(3);
-    let state = page(frame.clone());
+    let state = open_page(frame.clone());
     assert_eq!(
-        state.availability(empty(1)),
-        Err(DisabledReason::NowhereToGo)
+        state.availability(drain(1)),
+        Err(DisabledReason::NoTargetStore)
     );
     // A surplus replica is simply removed.
     frame.settings.replicas = 2;
     one.region.peers.truncate(3);
     frame.regions = vec![one];
-    assert!(page(frame).availability(empty(1)).is_ok());
+    assert!(open_page(frame).availability(drain(1)).is_ok());
 }
 
 #[test]
 fn learner_has_no_vote() {
-    let mut frame = scheduled();
+    let mut frame = frame_with_scheduler();
     frame.regions = vec![types::frame::RegionFrame {
         region: frame.region.clone(),
         leader: Some(S1),
@@ -412,25 +425,25 @@ fn learner_has_no_vote() {
         learners: vec![types::id::PeerId::new(15)],
         joint: None,
     }];
-    let state = page(frame);
+    let state = open_page(frame);
     let s5 = StoreId::new(5);
     assert!(state.is_learner(s5) && !state.is_learner(S1));
     assert_eq!((state.voters(), state.quorum()), (4, 3));
-    assert_eq!(state.votes_of(&[S1, s5]), 1);
+    assert_eq!(state.count_voters(&[S1, s5]), 1);
 }
 
 #[test]
 fn region_commands_follow_region_state() {
-    let state = page(scheduled());
+    let state = open_page(frame_with_scheduler());
     let split = state.availability(commands::SPLIT.command());
     assert_eq!(split, Ok(Msg::Open(Overlay::Split)));
     let lead = state.availability(commands::TRANSFER_LEADER.on(S1));
-    assert_eq!(lead, Err(DisabledReason::Leads));
+    assert_eq!(lead, Err(DisabledReason::IsLeader));
 }
 
 #[test]
 fn queued_action_sees_result_of_previous_action() {
-    let mut state = page(scheduled());
+    let mut state = open_page(frame_with_scheduler());
     let groups = |all: &[&[u64]]| {
         let group = |group: &&[u64]| group.iter().copied().map(StoreId::new).collect();
         all.iter().map(group).collect()
@@ -440,12 +453,12 @@ fn queued_action_sees_result_of_previous_action() {
             groups: groups(all),
         }]
     };
-    let first = acts(&mut state, Msg::Run(commands::ISOLATE.on(S1)));
+    let first = dispatch_actions(&mut state, Msg::Run(commands::ISOLATE.on(S1)));
     assert_eq!(first, cut(&[&[2, 3, 4, 5], &[1]]));
-    let second = acts(&mut state, Msg::Run(commands::ISOLATE.on(S2)));
+    let second = dispatch_actions(&mut state, Msg::Run(commands::ISOLATE.on(S2)));
     assert_eq!(second, cut(&[&[3, 4, 5], &[2], &[1]]));
-    let (store, set) = (S1, |name: &str| state_set(name));
-    for (command, wanted) in [
+    let (store, set) = (S1, |name: &str| enable_setting(name));
+    for (command, expected) in [
         (commands::CRASH.on(S1), vec![Action::Crash { store }]),
         (commands::START.on(S1), vec![Action::Start { store }]),
         (commands::PAUSE.on(S1), Vec::new()),
@@ -454,44 +467,55 @@ fn queued_action_sees_result_of_previous_action() {
             vec![set("balance_region"), set("balance_leader")],
         ),
     ] {
-        assert_eq!(acts(&mut state, Msg::Run(command)), wanted, "{command:?}");
+        assert_eq!(
+            dispatch_actions(&mut state, Msg::Run(command)),
+            expected,
+            "{command:?}"
+        );
     }
-    assert_eq!(acts(&mut state, Msg::Run(commands::CRASH.on(S2))).len(), 1);
+    assert_eq!(
+        dispatch_actions(&mut state, Msg::Run(commands::CRASH.on(S2))).len(),
+        1
+    );
     // A refused action has no effect, and a later frame overrides everything that was pending.
     let refused = types::action::Misuse::NotRunning { store: S2 };
-    let ask = state.pending_actions.last().expect("it was asked").ask;
-    let answers = [Err(refused), Ok(types::action::Acted::Done)];
+    let id = state
+        .pending_actions
+        .last()
+        .expect("action should be pending")
+        .request_id;
+    let answers = [Err(refused), Ok(types::action::ActionOutcome::Done)];
     let mut receive = |message| state.update(Event::Conductor(Box::new(message)), 0.0);
-    let [no, yes] = answers.map(|result| FromConductor::Acted { ask, result });
+    let [no, yes] = answers.map(|result| FromConductor::Acted { id, result });
     receive(no);
-    assert_eq!(state.process_state(S2), Some(Life::Up));
+    assert_eq!(state.process_state(S2), Some(ProcessStatus::Up));
     let mut receive = |message| state.update(Event::Conductor(Box::new(message)), 0.0);
     receive(yes);
-    for ask in 0..100 {
-        let result = Ok(types::action::Acted::Done);
-        receive(FromConductor::Acted { ask, result });
+    for id in 0..100 {
+        let result = Ok(types::action::ActionOutcome::Done);
+        receive(FromConductor::Acted { id, result });
     }
-    receive(FromConductor::Frame(Box::new(scheduled())));
+    receive(FromConductor::Frame(Box::new(frame_with_scheduler())));
     assert_eq!(
         (state.process_state(S1), state.is_cut()),
-        (Some(Life::Up), false)
+        (Some(ProcessStatus::Up), false)
     );
 }
 
-fn state_set(name: &str) -> Action {
+fn enable_setting(name: &str) -> Action {
     let (name, value) = (name.to_owned(), 1);
     Action::Set { name, value }
 }
 
 #[test]
 fn inspector_commands_target_latest_selection() {
-    let mut state = page(scheduled());
+    let mut state = open_page(frame_with_scheduler());
     // The button below was rendered for store 1, before the selection changed.
     state.update(Event::Msg(Msg::Store(StoreMsg::Select(Some(S2)))), 0.0);
     let store = S2;
     let action = commands::CRASH.on(S1);
     assert_eq!(
-        acts(&mut state, Msg::RunOnSelected(action)),
+        dispatch_actions(&mut state, Msg::RunOnSelected(action)),
         [Action::Crash { store }]
     );
     let name = Some("half_commits".to_owned());
@@ -500,7 +524,7 @@ fn inspector_commands_target_latest_selection() {
         name: name.clone(),
     };
     assert_eq!(
-        acts(
+        dispatch_actions(
             &mut state,
             Msg::Store(StoreMsg::InjectBugHere(name.clone()))
         ),
@@ -513,14 +537,14 @@ fn inspector_commands_target_latest_selection() {
         name: name.clone(),
     };
     assert_eq!(
-        acts(&mut state, Msg::Store(StoreMsg::InjectBugHere(name))),
+        dispatch_actions(&mut state, Msg::Store(StoreMsg::InjectBugHere(name))),
         [rule]
     );
 }
 
 #[test]
 fn command_ids_and_shortcuts_are_unique() {
-    let state = page(scheduled());
+    let state = open_page(frame_with_scheduler());
     let all = state.commands(&[S1]).into_iter();
     let all: Vec<_> = all.map(|command| state.command(command)).collect();
     let ids: BTreeSet<_> = all.iter().map(|command| command.id).collect();
@@ -535,30 +559,30 @@ fn command_ids_and_shortcuts_are_unique() {
 
 #[test]
 fn details_show_on_request_or_partial_replication() {
-    let mut state = page(frame(1_000));
+    let mut state = open_page(frame(1_000));
     assert!(!state.shows_details());
     state.details = true;
     assert!(state.shows_details());
     let mut spread = frame(1_000);
     spread.settings.replicas = 3;
-    assert!(page(spread).shows_details());
+    assert!(open_page(spread).shows_details());
 }
 
 #[test]
 fn store_commands_are_searchable_with_text_and_permission() {
-    let mut frame = scheduled();
-    frame.stores[1].life = Life::Crashed;
-    let state = page(frame);
-    let (mut found, words) = (BTreeSet::new(), english());
+    let mut frame = frame_with_scheduler();
+    frame.stores[1].life = ProcessStatus::Crashed;
+    let state = open_page(frame);
+    let (mut found, locale) = (BTreeSet::new(), english());
     for command in state.commands(&[S1, S2]) {
         found.insert(command.id());
         if let Ok(Msg::Act(action)) = state.confirmed(command) {
-            let key = variants::action(&action).key;
-            assert!(words.has(&key), "{command:?} has no text: {key}");
+            let key = variants::describe_action(&action).key;
+            assert!(locale.has(&key), "{command:?} has no text: {key}");
             assert_eq!(command.allowed_by(), Some(action.permission()));
         }
     }
     for id in ["inspect", "fill-disk", "corrupt-row", "scheduler-power"] {
-        assert!(found.contains(id), "the search does not know {id}");
+        assert!(found.contains(id), "{id} is not searchable");
     }
 }

@@ -3,7 +3,7 @@
 
 use types::{action::Action, id::StoreId, store::AdminCommand};
 
-use super::{Definition, DisabledReason, Permission, region::admin};
+use super::{Definition, DisabledReason, Permission, region::admin_action};
 use crate::{
     state::{State, page::Tool},
     update::{Msg, NetworkMsg},
@@ -20,7 +20,7 @@ pub static CHANGE_VOTERS: Definition = Definition {
         let tool = match state.partition.tool {
             Tool::Voters => Tool::Select,
             Tool::Select | Tool::Partition => {
-                state.can_change_voters()?;
+                state.ensure_voters_can_change()?;
                 Tool::Voters
             }
         };
@@ -29,8 +29,8 @@ pub static CHANGE_VOTERS: Definition = Definition {
 };
 
 impl State {
-    fn can_change_voters(&self) -> Result<StoreId, DisabledReason> {
-        self.members_change()?;
+    fn ensure_voters_can_change(&self) -> Result<StoreId, DisabledReason> {
+        self.ensure_membership_can_change()?;
         match self.joint() {
             Some(_) => Err(DisabledReason::Changing),
             None => self.region_leader(),
@@ -42,8 +42,8 @@ impl State {
     /// # Errors
     ///
     /// Returns the reason if the leader would reject the change or could not complete it.
-    pub fn voters_changed(&self) -> Result<Action, DisabledReason> {
-        let leader = self.can_change_voters()?;
+    pub fn change_voters_action(&self) -> Result<Action, DisabledReason> {
+        let leader = self.ensure_voters_can_change()?;
         let chosen: Vec<StoreId> = self.partition.voters.iter().copied().collect();
         let old = self.voting_stores();
         if chosen.is_empty() {
@@ -55,17 +55,20 @@ impl State {
         if !self.has_quorum(&self.stores()) {
             return Err(DisabledReason::NoQuorum);
         }
-        let stays: Vec<StoreId> = old.into_iter().filter(|one| chosen.contains(one)).collect();
-        if !stays.is_empty() {
-            self.majority_runs(&stays)?;
+        let remaining: Vec<StoreId> = old
+            .into_iter()
+            .filter(|store| chosen.contains(store))
+            .collect();
+        if !remaining.is_empty() {
+            self.ensure_majority_running(&remaining)?;
         }
         let region = self.shown_region()?;
         let needs_ids = chosen.iter().any(|store| region.peer_on(*store).is_none());
-        if needs_ids && self.scheduler_up() == Err(DisabledReason::SchedulerDown) {
+        if needs_ids && self.ensure_scheduler_up() == Err(DisabledReason::SchedulerDown) {
             return Err(DisabledReason::SchedulerDown);
         }
         let (region, command) = (region.id, AdminCommand::ChangeVoters { voters: chosen });
-        Ok(admin(leader, region, command))
+        Ok(admin_action(leader, region, command))
     }
 }
 
@@ -73,7 +76,7 @@ impl State {
 mod tests {
     use protocol::{Run, ToConductor};
     use types::{
-        frame::{Frame, Life, Members, RegionFrame},
+        frame::{Frame, Members, ProcessStatus, RegionFrame},
         joint::JointVoters,
         raft::{EntryBrief, EntryKind, LogIndex, LogPosition, Term},
         until::UntilEvent,
@@ -82,8 +85,8 @@ mod tests {
     use super::*;
     use crate::{
         commands::{
-            shortcuts::{Focus, KeyPress, meaning},
-            tests::page,
+            shortcuts::{Focus, KeyPress, msg_for_key},
+            tests::open_page,
         },
         state::{explanation::CommitStatus, tests::frame, voters::JointSubject},
         update::{Effect, Event},
@@ -128,20 +131,23 @@ mod tests {
             held: false,
             focus: Focus::Page,
         };
-        let msg = meaning(&press, state);
+        let msg = msg_for_key(&press, state);
         msg.map_or_else(Vec::new, |msg| state.update(Event::Msg(msg), 0.0))
     }
 
     #[test]
     fn voter_change_by_keyboard_pauses_in_joint_config() {
-        let mut state = page(three_of_five(None));
+        let mut state = open_page(three_of_five(None));
         press(&mut state, "j");
-        assert_eq!(state.voters_changed(), Err(DisabledReason::SameVoters));
+        assert_eq!(
+            state.change_voters_action(),
+            Err(DisabledReason::SameVoters)
+        );
         for key in ["1", "2", "4", "5"] {
             press(&mut state, key);
         }
-        let Ok(Action::Admin { store, request }) = state.voters_changed() else {
-            panic!("it can be done")
+        let Ok(Action::Admin { store, request }) = state.change_voters_action() else {
+            panic!("voter change should be available")
         };
         let voters = stores([3, 4, 5]).into();
         assert_eq!(store.get(), 1);
@@ -159,16 +165,16 @@ mod tests {
     #[test]
     fn invalid_voter_change_has_reason() {
         let chosen = |frame: Frame, voters: &[u64]| {
-            let mut state = page(frame);
+            let mut state = open_page(frame);
             let voters = voters.iter().copied().map(StoreId::new);
             state.partition.voters = voters.collect();
-            state.voters_changed().err()
+            state.change_voters_action().err()
         };
         let whole = three_of_five(None);
         assert_eq!(chosen(whole.clone(), &[4, 5]), None);
         assert_eq!(chosen(whole.clone(), &[]), Some(DisabledReason::NoVoters));
         let mut down = whole.clone();
-        down.stores[2].life = Life::Crashed;
+        down.stores[2].life = ProcessStatus::Crashed;
         assert_eq!(chosen(down.clone(), &[1, 4]), None);
         assert_eq!(chosen(down, &[3, 4]), Some(DisabledReason::TooFewLeft));
         let [old, new] = [stores([1, 2, 3]), stores([3, 4, 5])].map(Vec::from);
@@ -194,7 +200,7 @@ mod tests {
             };
             (store.durable, store.commit) = (LogIndex::new(last), LogIndex::new(7));
         }
-        let state = page(frame);
+        let state = open_page(frame);
         for (group, has) in [
             (&stores([1, 2, 3])[..], false),
             (&stores([3, 4, 5]), false),
@@ -203,18 +209,18 @@ mod tests {
             assert_eq!(state.has_quorum(group), has, "{group:?}");
         }
         let last = LogIndex::new(8);
-        assert_eq!(state.lacks(last), Some((false, true)));
-        let progress = state.joint_progress().expect("both count");
+        assert_eq!(state.missing_majorities(last), Some((false, true)));
+        let progress = state.joint_progress().expect("joint configuration");
         assert_eq!(progress.of, JointSubject::Entry(last));
         let missing = progress
             .sets
             .each_ref()
             .map(|set| (set.count(), set.missing()));
         assert_eq!(missing, [(3, 0), (1, 1)]);
-        let story = state
+        let explanation = state
             .explain_entry(StoreId::new(1), last)
             .expect("an entry");
-        assert_eq!(story.joint, Some([(3, 3), (1, 3)]));
-        assert_eq!(story.standing, CommitStatus::NeedsDisks);
+        assert_eq!(explanation.joint, Some([(3, 3), (1, 3)]));
+        assert_eq!(explanation.status, CommitStatus::AwaitingDisks);
     }
 }

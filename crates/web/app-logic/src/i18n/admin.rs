@@ -10,41 +10,43 @@ use types::{
 
 use super::{
     Message,
-    format::shown,
-    variants::{self, named},
+    format::display_bytes,
+    variants::{self, store_message},
 };
 
 /// Describes an admin command sent to a peer.
-pub(super) fn command(command: &AdminCommand, store: StoreId) -> Message {
+pub(super) fn describe_command(command: &AdminCommand, store: StoreId) -> Message {
     match command {
         AdminCommand::TransferLeader { to } => {
-            named("done-transfer", store).with("peer", to.to_string())
+            store_message("done-transfer", store).with("peer", to.to_string())
         }
         AdminCommand::ChangePeers { .. } | AdminCommand::ChangeJointly(_) => {
-            named("done-change-peers", store)
+            store_message("done-change-peers", store)
         }
         AdminCommand::CompactLog { keep } => {
-            named("done-compact", store).with("keep", keep.to_string())
+            store_message("done-compact", store).with("keep", keep.to_string())
         }
-        AdminCommand::Campaign => named("done-campaign", store),
-        AdminCommand::ForgetLeader => named("done-forget-leader", store),
-        AdminCommand::Step(step) => self::step(step, store),
+        AdminCommand::Campaign => store_message("done-campaign", store),
+        AdminCommand::ForgetLeader => store_message("done-forget-leader", store),
+        AdminCommand::Step(step) => self::describe_step(step, store),
         AdminCommand::AddVoter { store: on } => {
-            named("done-add-voter", store).with("on", on.to_string())
+            store_message("done-add-voter", store).with("on", on.to_string())
         }
         AdminCommand::ChangeVoters { voters } => {
             let voters: Vec<String> = voters.iter().map(ToString::to_string).collect();
-            named("done-change-voters", store).with("voters", voters.join(", "))
+            store_message("done-change-voters", store).with("voters", voters.join(", "))
         }
-        AdminCommand::Split { key, .. } => named("done-split", store).with("key", shown(key)),
+        AdminCommand::Split { key, .. } => {
+            store_message("done-split", store).with("key", display_bytes(key))
+        }
         AdminCommand::SendSnapshot { to } => {
-            named("done-send-snapshot", store).with("peer", to.to_string())
+            store_message("done-send-snapshot", store).with("peer", to.to_string())
         }
     }
 }
 
 /// Describes a request sent to the scheduler.
-pub(super) fn operator(request: &OperatorRequest) -> Message {
+pub(super) fn describe_operator(request: &OperatorRequest) -> Message {
     let about = |key, region: &RegionId| Message::new(key).with("region", region.to_string());
     let on = |key, region: &RegionId, store: &StoreId| {
         about(key, region).with("store", store.to_string())
@@ -59,18 +61,18 @@ pub(super) fn operator(request: &OperatorRequest) -> Message {
         OperatorRequest::Split {
             region,
             key: Some(key),
-        } => about("done-operator-split", region).with("key", shown(key)),
+        } => about("done-operator-split", region).with("key", display_bytes(key)),
         OperatorRequest::Split { region, key: None } => about("done-operator-split-halves", region),
         OperatorRequest::Cancel { region } => about("done-operator-cancel", region),
-        OperatorRequest::TakeOffline { store } => named("done-operator-offline", *store),
-        OperatorRequest::BringOnline { store } => named("done-operator-online", *store),
+        OperatorRequest::TakeOffline { store } => store_message("done-operator-offline", *store),
+        OperatorRequest::BringOnline { store } => store_message("done-operator-online", *store),
     }
 }
 
 /// Describes an operator step sent to a peer.
-fn step(step: &OperatorStep, store: StoreId) -> Message {
+fn describe_step(step: &OperatorStep, store: StoreId) -> Message {
     let about = |key, peer: &PeerMeta| {
-        named(key, store)
+        store_message(key, store)
             .with("peer", peer.id.to_string())
             .with("on", peer.store.to_string())
     };
@@ -81,34 +83,34 @@ fn step(step: &OperatorStep, store: StoreId) -> Message {
         OperatorStep::PromoteLearner { peer } => about("done-promote-peer", peer),
         OperatorStep::RemovePeer { peer } => about("done-remove-peer", peer),
         OperatorStep::TransferLeader { to } => {
-            named("done-transfer", store).with("peer", to.id.to_string())
+            store_message("done-transfer", store).with("peer", to.id.to_string())
         }
         OperatorStep::Split { key: Some(key) } => {
-            named("done-split", store).with("key", shown(key))
+            store_message("done-split", store).with("key", display_bytes(key))
         }
-        OperatorStep::Split { key: None } => named("done-split-halves", store),
+        OperatorStep::Split { key: None } => store_message("done-split-halves", store),
     }
 }
 
 /// The notice for a failed request: what was requested, and why it failed.
-pub(super) fn failure(action: &Action, error: AdminError) -> Vec<Message> {
+pub(super) fn describe_failure(action: &Action, error: AdminError) -> Vec<Message> {
     let outcome = if error.may_take_effect() {
         Message::new("admin-unconfirmed")
     } else {
         Message::new("admin-rejected")
     };
-    let request = variants::action(action);
-    vec![outcome.with("request", request), reason(error)]
+    let request = variants::describe_action(action);
+    vec![outcome.with("request", request), describe_error(error)]
 }
 
-fn reason(error: AdminError) -> Message {
+fn describe_error(error: AdminError) -> Message {
     match error {
-        AdminError::StoreDown(store) => named("admin-store-down", store),
+        AdminError::StoreDown(store) => store_message("admin-store-down", store),
         AdminError::SchedulerUnavailable => Message::new("admin-scheduler-unavailable"),
         AdminError::SchedulerNotReady => Message::new("admin-scheduler-not-ready"),
-        AdminError::NoPeer(store) => named("admin-no-peer", store),
-        AdminError::HasPeer(store) => named("admin-has-peer", store),
-        AdminError::NotLeader(store) => named("admin-not-leader", store),
+        AdminError::NoPeer(store) => store_message("admin-no-peer", store),
+        AdminError::HasPeer(store) => store_message("admin-has-peer", store),
+        AdminError::NotLeader(store) => store_message("admin-not-leader", store),
         AdminError::NoLeader => Message::new("admin-no-leader"),
         AdminError::NotVoter => Message::new("admin-not-voter"),
         AdminError::NoChange => Message::new("admin-no-change"),
@@ -116,7 +118,7 @@ fn reason(error: AdminError) -> Message {
         AdminError::TransferInProgress => Message::new("admin-transfer-in-progress"),
         AdminError::Busy => Message::new("admin-busy"),
         AdminError::UnsafeChange => Message::new("admin-unsafe-change"),
-        AdminError::TransferredFirst(store) => named("admin-transferred-first", store),
+        AdminError::TransferredFirst(store) => store_message("admin-transferred-first", store),
         AdminError::NoSuccessor => Message::new("admin-no-successor"),
         AdminError::BadSplitKey => Message::new("admin-bad-split-key"),
         AdminError::TooFewKeys => Message::new("admin-too-few-keys"),

@@ -13,7 +13,7 @@ use types::{
     view::{FactBody, RegionChange},
 };
 
-use crate::i18n::{Message, format::ends, injected_bugs};
+use crate::i18n::{Message, format::display_bounds, injected_bugs};
 
 /// The name of a fact in attributes.
 #[must_use]
@@ -67,12 +67,13 @@ pub fn term(body: &FactBody) -> Option<Term> {
 /// Describes a fact as a sentence that follows the store's name. Peers in `peers` are named by
 /// their store.
 #[must_use]
-pub fn sentence(fact: &FactFrame, frame: &Frame, peers: &[PeerMeta]) -> Message {
+pub fn describe(fact: &FactFrame, frame: &Frame, peers: &[PeerMeta]) -> Message {
     // The tick length depends on the store's clock rate.
     let store = frame.stores.iter().find(|store| store.id == fact.store);
-    let rate = store.map_or(ClockRate::TRUE, |store| store.clock_rate);
-    let tick_us = frame.settings.tick_ms * US_PER_MS * u64::from(rate.of) / u64::from(rate.ahead);
-    body(&fact.fact.body, peers, tick_us)
+    let rate = store.map_or(ClockRate::NORMAL, |store| store.clock_rate);
+    let tick_us =
+        frame.settings.tick_ms * US_PER_MS * u64::from(rate.denom) / u64::from(rate.numer);
+    describe_body(&fact.fact.body, peers, tick_us)
 }
 
 pub(super) fn peer_name(peers: &[PeerMeta], peer: PeerId) -> String {
@@ -83,7 +84,7 @@ pub(super) fn peer_name(peers: &[PeerMeta], peer: PeerId) -> String {
 }
 
 /// Describes a fact, omitting the store's name.
-fn body(body: &FactBody, peers: &[PeerMeta], tick_us: u64) -> Message {
+fn describe_body(body: &FactBody, peers: &[PeerMeta], tick_us: u64) -> Message {
     match body {
         FactBody::Started {
             incarnation,
@@ -94,7 +95,7 @@ fn body(body: &FactBody, peers: &[PeerMeta], tick_us: u64) -> Message {
             .with("life", incarnation.get().to_string())
             .with("term", hard_state.term.get().to_string())
             .with("entries", entries.len()),
-        FactBody::Raft(fact) => raft(fact, peers, tick_us),
+        FactBody::Raft(fact) => describe_raft_fact(fact, peers, tick_us),
         FactBody::Applied { to, .. } => Message::new("fact-applied").with("index", to.to_string()),
         FactBody::Flushed { to } => Message::new("fact-flushed").with("index", to.to_string()),
         FactBody::Proposed { at, .. } => {
@@ -102,7 +103,7 @@ fn body(body: &FactBody, peers: &[PeerMeta], tick_us: u64) -> Message {
         }
         FactBody::TimerReset { .. } => Message::new("fact-timer-reset"),
         FactBody::TimerStopped => Message::new("fact-timer-stopped"),
-        FactBody::RegionChanged { region, by, .. } => region_changed(region, *by),
+        FactBody::RegionChanged { region, by, .. } => describe_region_change(region, *by),
         FactBody::PeerRemoved { .. } => Message::new("fact-peer-removed"),
         FactBody::Crashed(moment) => Message::new(match moment {
             CrashMoment::BeforeVote => "fact-crashed-vote",
@@ -116,7 +117,7 @@ fn body(body: &FactBody, peers: &[PeerMeta], tick_us: u64) -> Message {
     }
 }
 
-fn region_changed(region: &Region, by: RegionChange) -> Message {
+fn describe_region_change(region: &Region, by: RegionChange) -> Message {
     let key = match by {
         RegionChange::Split => "fact-region-split",
         RegionChange::Membership => "fact-region-membership",
@@ -127,7 +128,7 @@ fn region_changed(region: &Region, by: RegionChange) -> Message {
         .iter()
         .map(|peer| peer.store.to_string())
         .collect();
-    let (start, end) = ends(&region.start, &region.end);
+    let (start, end) = display_bounds(&region.start, &region.end);
     Message::new(key)
         .with("region", region.id.to_string())
         .with("start", start)
@@ -136,10 +137,10 @@ fn region_changed(region: &Region, by: RegionChange) -> Message {
         .with("stores", stores.join(", "))
 }
 
-fn raft(fact: &RaftFact, peers: &[PeerMeta], tick_us: u64) -> Message {
+fn describe_raft_fact(fact: &RaftFact, peers: &[PeerMeta], tick_us: u64) -> Message {
     let about = |key, peer: &PeerId| Message::new(key).with("store", peer_name(peers, *peer));
     match fact {
-        RaftFact::TermChanged { to, .. } => in_term(Message::new("fact-term-changed"), *to),
+        RaftFact::TermChanged { to, .. } => with_term(Message::new("fact-term-changed"), *to),
         RaftFact::RoleChanged {
             role,
             leader,
@@ -147,7 +148,7 @@ fn raft(fact: &RaftFact, peers: &[PeerMeta], tick_us: u64) -> Message {
             reason,
         } => {
             let leader = leader.map(|peer| peer_name(peers, peer));
-            in_term(role_changed(*role, leader, *reason, tick_us), *term)
+            with_term(describe_role_change(*role, leader, *reason, tick_us), *term)
         }
         RaftFact::VoteDecided {
             candidate,
@@ -156,7 +157,7 @@ fn raft(fact: &RaftFact, peers: &[PeerMeta], tick_us: u64) -> Message {
             candidate_last,
             own_last,
             pre_vote,
-        } => in_term(vote(verdict, *pre_vote, peers), *term)
+        } => with_term(describe_vote(verdict, *pre_vote, peers), *term)
             .with("candidate", peer_name(peers, *candidate))
             .with("theirs", candidate_last.to_string())
             .with("own", own_last.to_string()),
@@ -168,49 +169,49 @@ fn raft(fact: &RaftFact, peers: &[PeerMeta], tick_us: u64) -> Message {
             joint,
             pre_vote,
             ..
-        } => vote_counted(*granted, *pre_vote, *joint)
+        } => describe_vote_count(*granted, *pre_vote, *joint)
             .with("voter", peer_name(peers, *voter))
             .with("yes", yes.to_string())
             .with("needed", needed.to_string()),
         RaftFact::Appended { entries, .. } => {
-            Message::new("fact-appended").with("range", range(entries))
+            Message::new("fact-appended").with("range", format_range(entries))
         }
         RaftFact::ConflictsDeleted { from } => at(Message::new("fact-conflicts-deleted"), *from),
         RaftFact::Durable { to } => at(Message::new("fact-durable"), *to),
-        RaftFact::Committed { to, evidence, .. } => at(committed(*to, evidence, peers), *to),
+        RaftFact::Committed { to, evidence, .. } => at(describe_commit(*to, evidence, peers), *to),
         RaftFact::Progressed {
             peer,
             matched,
             next,
             kind,
-        } => about(progressed(*kind), peer)
+        } => about(progress_key(*kind), peer)
             .with("match", matched.to_string())
             .with("next", next.to_string()),
-        RaftFact::ConfChanged { conf_state } => members(conf_state, peers),
+        RaftFact::ConfChanged { conf_state } => describe_members(conf_state, peers),
         RaftFact::SnapshotSent { to, last } => at(about("fact-snapshot-sent", to), last.index),
         RaftFact::SnapshotRestored { last, .. } => {
             at(Message::new("fact-snapshot-restored"), last.index)
         }
         RaftFact::Compacted { to } => at(Message::new("fact-compacted"), to.index),
         RaftFact::TransferStarted { to } => about("fact-transfer-started", to),
-        RaftFact::TransferEnded { to, end } => about(transfer_ended(*end), to),
+        RaftFact::TransferEnded { to, end } => about(transfer_end_key(*end), to),
         RaftFact::ReadAsked { from, commit, .. } => at(about("fact-read-asked", from), *commit),
         RaftFact::ReadConfirmed {
             from,
             index,
             evidence,
             ..
-        } => at(read_confirmed(evidence), *index).with("store", peer_name(peers, *from)),
+        } => at(describe_read(evidence), *index).with("store", peer_name(peers, *from)),
         RaftFact::AppendRefused { leader, reason } => {
-            append_refused(reason).with("store", peer_name(peers, *leader))
+            describe_append_refusal(reason).with("store", peer_name(peers, *leader))
         }
     }
 }
 
-fn append_refused(reason: &AppendRefusal) -> Message {
+fn describe_append_refusal(reason: &AppendRefusal) -> Message {
     match reason {
         AppendRefusal::StaleTerm { term, own } => {
-            in_term(Message::new("fact-append-stale-term"), *term)
+            with_term(Message::new("fact-append-stale-term"), *term)
                 .with("newer", own.get().to_string())
         }
         AppendRefusal::Mismatch { prev, own } => Message::new("fact-append-mismatch")
@@ -219,15 +220,16 @@ fn append_refused(reason: &AppendRefusal) -> Message {
     }
 }
 
-pub(super) fn in_term(sentence: Message, term: Term) -> Message {
+pub(super) fn with_term(sentence: Message, term: Term) -> Message {
     sentence.with("term", term.get().to_string())
 }
 
+/// Sets the log index that a message refers to.
 fn at(sentence: Message, index: LogIndex) -> Message {
     sentence.with("index", index.to_string())
 }
 
-fn range(entries: &[EntryBrief]) -> String {
+fn format_range(entries: &[EntryBrief]) -> String {
     match entries {
         [] => String::new(),
         [one] => one.index.to_string(),
@@ -235,14 +237,19 @@ fn range(entries: &[EntryBrief]) -> String {
     }
 }
 
-fn role_changed(role: Role, leader: Option<String>, reason: RoleReason, tick_us: u64) -> Message {
+fn describe_role_change(
+    role: Role,
+    leader: Option<String>,
+    reason: RoleReason,
+    tick_us: u64,
+) -> Message {
     let key = match (role, reason) {
         (Role::Leader, _) => "fact-leads",
         (Role::PreCandidate, RoleReason::ElectionTimeout { .. }) => "fact-asks-first",
         (Role::PreCandidate, _) => "fact-asks-first-asked",
         (Role::Candidate, RoleReason::ElectionTimeout { .. }) => "fact-campaigns",
         (Role::Candidate, RoleReason::PreVoteWon) => "fact-campaigns-pre-vote-won",
-        (Role::Candidate, RoleReason::TransferAsked) => "fact-campaigns-transfer",
+        (Role::Candidate, RoleReason::LeaderTransfer) => "fact-campaigns-transfer",
         (Role::Candidate, _) => "fact-campaigns-asked",
         (Role::Follower, RoleReason::Started) => "fact-follows-start",
         (Role::Follower, RoleReason::Lost) => "fact-follows-lost",
@@ -254,27 +261,27 @@ fn role_changed(role: Role, leader: Option<String>, reason: RoleReason, tick_us:
         (
             Role::Follower,
             RoleReason::HigherTerm
-            | RoleReason::LeaderHeard
-            | RoleReason::Asked
+            | RoleReason::LeaderContact
+            | RoleReason::Requested
             | RoleReason::Won
             | RoleReason::PreVoteWon
-            | RoleReason::TransferAsked
+            | RoleReason::LeaderTransfer
             | RoleReason::ElectionTimeout { .. },
         ) => match leader {
             Some(_) => "fact-follows",
             None => "fact-follows-nobody",
         },
     };
-    let silent = match reason {
+    let timeout_ms = match reason {
         RoleReason::ElectionTimeout { ticks } => u64::from(ticks) * tick_us / US_PER_MS,
         _ => 0,
     };
     Message::new(key)
         .with("leader", leader.unwrap_or_default())
-        .with("ms", silent.to_string())
+        .with("ms", timeout_ms.to_string())
 }
 
-fn vote(verdict: &VoteVerdict, pre_vote: bool, peers: &[PeerMeta]) -> Message {
+fn describe_vote(verdict: &VoteVerdict, pre_vote: bool, peers: &[PeerMeta]) -> Message {
     let other = |key, peer: &PeerId| Message::new(key).with("other", peer_name(peers, *peer));
     match (verdict, pre_vote) {
         (VoteVerdict::Granted, false) => Message::new("fact-vote-granted"),
@@ -288,17 +295,17 @@ fn vote(verdict: &VoteVerdict, pre_vote: bool, peers: &[PeerMeta]) -> Message {
         (VoteVerdict::StaleTerm { own }, _) => {
             Message::new("fact-vote-stale-term").with("newer", own.get().to_string())
         }
-        (VoteVerdict::LeaderLives { leader }, _) => match leader {
+        (VoteVerdict::LeaderActive { leader }, _) => match leader {
             Some(leader) => other("fact-vote-leader-lives", leader),
             None => Message::new("fact-vote-just-started"),
         },
     }
 }
 
-fn vote_counted(granted: bool, pre_vote: bool, joint: Option<JointCount>) -> Message {
+fn describe_vote_count(granted: bool, pre_vote: bool, joint: Option<JointCount>) -> Message {
     match (granted, pre_vote, joint) {
-        (true, false, Some(joint)) => counted_jointly("fact-vote-counted-joint", joint),
-        (true, true, Some(joint)) => counted_jointly("fact-pre-vote-counted-joint", joint),
+        (true, false, Some(joint)) => with_joint_counts("fact-vote-counted-joint", joint),
+        (true, true, Some(joint)) => with_joint_counts("fact-pre-vote-counted-joint", joint),
         (true, false, None) => Message::new("fact-vote-counted-yes"),
         (true, true, None) => Message::new("fact-pre-vote-counted-yes"),
         (false, false, _) => Message::new("fact-vote-counted-no"),
@@ -306,7 +313,7 @@ fn vote_counted(granted: bool, pre_vote: bool, joint: Option<JointCount>) -> Mes
     }
 }
 
-fn counted_jointly(key: &'static str, JointCount { old, new }: JointCount) -> Message {
+fn with_joint_counts(key: &'static str, JointCount { old, new }: JointCount) -> Message {
     let add = |sentence: Message, (name, count): (_, u32)| sentence.with(name, count.to_string());
     let counts = [
         ("old", old.0),
@@ -317,7 +324,7 @@ fn counted_jointly(key: &'static str, JointCount { old, new }: JointCount) -> Me
     counts.into_iter().fold(Message::new(key), add)
 }
 
-const fn progressed(kind: ProgressKind) -> &'static str {
+const fn progress_key(kind: ProgressKind) -> &'static str {
     match kind {
         ProgressKind::Probe => "fact-progressed-probe",
         ProgressKind::Replicate => "fact-progressed",
@@ -325,20 +332,20 @@ const fn progressed(kind: ProgressKind) -> &'static str {
     }
 }
 
-const fn transfer_ended(end: TransferEnd) -> &'static str {
+const fn transfer_end_key(end: TransferEnd) -> &'static str {
     match end {
         TransferEnd::Deposed => "fact-transfer-deposed",
         TransferEnd::TimedOut => "fact-transfer-timed-out",
-        TransferEnd::Cancelled => "fact-transfer-cancelled",
+        TransferEnd::Canceled => "fact-transfer-cancelled",
         TransferEnd::Removed => "fact-transfer-removed",
     }
 }
 
 /// Why a read may be answered. An injected bug may allow a read without a valid reason. So the text
 /// states the evidence, not a conclusion.
-fn read_confirmed(evidence: &ReadEvidence) -> Message {
+fn describe_read(evidence: &ReadEvidence) -> Message {
     match evidence {
-        ReadEvidence::Round { needed, answered } => counted(
+        ReadEvidence::Round { needed, answered } => with_voter_count(
             "fact-read-confirmed-round",
             answered.iter().map(|(_, round)| round >= needed),
         ),
@@ -350,16 +357,16 @@ fn read_confirmed(evidence: &ReadEvidence) -> Message {
 }
 
 /// A message with the number of voters that meet a condition, and the total.
-fn counted(key: &'static str, voters: impl ExactSizeIterator<Item = bool>) -> Message {
+fn with_voter_count(key: &'static str, voters: impl ExactSizeIterator<Item = bool>) -> Message {
     let all = voters.len().to_string();
-    let count = voters.filter(|fits| *fits).count();
+    let count = voters.filter(|is_met| *is_met).count();
     Message::new(key)
         .with("count", count.to_string())
         .with("voters", all)
 }
 
 /// The members of the group now.
-fn members(conf_state: &ConfState, peers: &[PeerMeta]) -> Message {
+fn describe_members(conf_state: &ConfState, peers: &[PeerMeta]) -> Message {
     let list = |ids: &[PeerId]| {
         let names: Vec<String> = ids.iter().map(|peer| peer_name(peers, *peer)).collect();
         names.join(" ")
@@ -377,12 +384,12 @@ fn members(conf_state: &ConfState, peers: &[PeerMeta]) -> Message {
 
 /// The evidence for a commit. An injected bug may commit without a quorum, or beyond what the
 /// leader reported.
-fn committed(to: LogIndex, evidence: &CommitEvidence, peers: &[PeerMeta]) -> Message {
+fn describe_commit(to: LogIndex, evidence: &CommitEvidence, peers: &[PeerMeta]) -> Message {
     match evidence {
         CommitEvidence::Quorum {
             joint: Some(joint), ..
-        } => counted_jointly("fact-committed-joint", *joint),
-        CommitEvidence::Quorum { matched, .. } => counted(
+        } => with_joint_counts("fact-committed-joint", *joint),
+        CommitEvidence::Quorum { matched, .. } => with_voter_count(
             "fact-committed-quorum",
             matched.iter().map(|(_, matched)| *matched >= to),
         ),
@@ -440,23 +447,26 @@ mod tests {
             },
         };
         for (ahead, ms) in [(1, "600"), (2, "300")] {
-            frame.stores[0].clock_rate = ClockRate { ahead, of: 1 };
-            let said = locale(Lang::En).say(&sentence(&fact, &frame, &[]));
-            assert!(said.contains(&format!("after {ms} ms")), "{said}");
+            frame.stores[0].clock_rate = ClockRate {
+                numer: ahead,
+                denom: 1,
+            };
+            let text = locale(Lang::En).translate(&describe(&fact, &frame, &[]));
+            assert!(text.contains(&format!("after {ms} ms")), "{text}");
         }
     }
 
-    fn roles() -> Vec<RaftFact> {
+    fn role_facts() -> Vec<RaftFact> {
         let reasons = [
             RoleReason::Started,
             RoleReason::ElectionTimeout { ticks: 12 },
-            RoleReason::Asked,
+            RoleReason::Requested,
             RoleReason::HigherTerm,
-            RoleReason::LeaderHeard,
+            RoleReason::LeaderContact,
             RoleReason::Won,
             RoleReason::Lost,
             RoleReason::PreVoteWon,
-            RoleReason::TransferAsked,
+            RoleReason::LeaderTransfer,
             RoleReason::QuorumLost,
             RoleReason::ChangeLearned,
             RoleReason::Removed,
@@ -479,15 +489,15 @@ mod tests {
         roles.into_iter().flat_map(fact).collect()
     }
 
-    fn votes(pre_vote: bool) -> Vec<RaftFact> {
+    fn vote_facts(pre_vote: bool) -> Vec<RaftFact> {
         let verdicts = [
             VoteVerdict::Granted,
             VoteVerdict::AlreadyVoted { vote: PEER },
             VoteVerdict::HasLeader { leader: PEER },
             VoteVerdict::LogBehind,
             VoteVerdict::StaleTerm { own: TERM },
-            VoteVerdict::LeaderLives { leader: Some(PEER) },
-            VoteVerdict::LeaderLives { leader: None },
+            VoteVerdict::LeaderActive { leader: Some(PEER) },
+            VoteVerdict::LeaderActive { leader: None },
         ];
         let decided = verdicts.map(|verdict| RaftFact::VoteDecided {
             candidate: PEER,
@@ -509,7 +519,7 @@ mod tests {
         decided.into_iter().chain(counted).collect()
     }
 
-    fn log() -> Vec<RaftFact> {
+    fn log_facts() -> Vec<RaftFact> {
         let brief = EntryBrief {
             index: INDEX,
             term: TERM,
@@ -569,8 +579,8 @@ mod tests {
         ]
     }
 
-    fn group() -> Vec<RaftFact> {
-        let voters = ConfState::of_voters(vec![PEER]);
+    fn membership_facts() -> Vec<RaftFact> {
+        let voters = ConfState::from_voters(vec![PEER]);
         let learners = ConfState {
             learners: vec![PEER],
             ..voters.clone()
@@ -595,11 +605,11 @@ mod tests {
         members.into_iter().chain(progress).collect()
     }
 
-    fn transfers_and_reads() -> Vec<RaftFact> {
+    fn transfer_and_read_facts() -> Vec<RaftFact> {
         let ends = [
             TransferEnd::Deposed,
             TransferEnd::TimedOut,
-            TransferEnd::Cancelled,
+            TransferEnd::Canceled,
             TransferEnd::Removed,
         ];
         let evidence = [
@@ -631,14 +641,14 @@ mod tests {
         facts
     }
 
-    fn facts() -> Vec<RaftFact> {
+    fn all_facts() -> Vec<RaftFact> {
         let all = [
-            roles(),
-            votes(false),
-            votes(true),
-            log(),
-            group(),
-            transfers_and_reads(),
+            role_facts(),
+            vote_facts(false),
+            vote_facts(true),
+            log_facts(),
+            membership_facts(),
+            transfer_and_read_facts(),
         ];
         all.concat()
     }
@@ -647,11 +657,11 @@ mod tests {
     fn facts_have_text_with_store_names_in_both_languages() {
         let peers = frame(0).region.peers;
         for lang in [Lang::En, Lang::Zh] {
-            let words = locale(lang);
-            for fact in facts() {
-                let sentence = raft(&fact, &peers, 50);
-                let text = words.say(&sentence);
-                assert_ne!(text, sentence.key, "{lang:?} has no words");
+            let texts = locale(lang);
+            for fact in all_facts() {
+                let sentence = describe_raft_fact(&fact, &peers, 50);
+                let text = texts.translate(&sentence);
+                assert_ne!(text, sentence.key, "{lang:?} has no translation");
                 assert!(!text.contains('$') && !text.contains("P12"), "{text}");
             }
         }
@@ -660,8 +670,8 @@ mod tests {
     #[test]
     fn fact_text_states_evidence() {
         let peers = frame(0).region.peers;
-        let words = locale(Lang::En);
-        let say = |fact: &RaftFact| words.say(&raft(fact, &peers, 50));
+        let texts = locale(Lang::En);
+        let translate = |fact: &RaftFact| texts.translate(&describe_raft_fact(fact, &peers, 50));
         let held = [(11, 214), (12, 9), (13, 9)];
         let held = held.map(|(peer, index)| (PeerId::new(peer), LogIndex::new(index)));
         let alone = RaftFact::Committed {
@@ -673,7 +683,7 @@ mod tests {
                 term: TERM,
             },
         };
-        let text = say(&alone);
+        let text = translate(&alone);
         assert!(
             text.contains("1 of 3") && !text.contains("quorum"),
             "{text}"
@@ -686,7 +696,7 @@ mod tests {
                 matched: INDEX,
             },
         };
-        let text = say(&beyond);
+        let text = translate(&beyond);
         assert!(text.contains("214") && text.contains("200"), "{text}");
         let read = |evidence| RaftFact::ReadConfirmed {
             from: PEER,
@@ -694,14 +704,14 @@ mod tests {
             index: INDEX,
             evidence,
         };
-        let unheard = say(&read(ReadEvidence::Round {
+        let minority = translate(&read(ReadEvidence::Round {
             needed: 7,
             answered: vec![(PEER, 7), (PeerId::new(13), 6), (PeerId::new(14), 0)],
         }));
-        assert!(unheard.contains("1 of 3"), "{unheard}");
+        assert!(minority.contains("1 of 3"), "{minority}");
         let [holds, over] = [2, 1].map(|until_us| {
             let now_us = 1;
-            say(&read(ReadEvidence::Lease { now_us, until_us }))
+            translate(&read(ReadEvidence::Lease { now_us, until_us }))
         });
         assert_ne!(holds, over);
     }
@@ -717,8 +727,8 @@ mod tests {
             entries: Vec::new(),
             applied: LogIndex::ZERO,
         };
-        let words = locale(Lang::En);
-        let text = words.say(&body(&started, &[], 50));
+        let texts = locale(Lang::En);
+        let text = texts.translate(&describe_body(&started, &[], 50));
         assert!(text.contains('2'), "{text}");
     }
 }

@@ -99,6 +99,6 @@ pub fn title(name: &str) -> Message {
 
 /// A sentence on the effect of an injected bug.
 #[must_use]
-pub fn symptom(words: &Locale, name: &str) -> String {
-    words.attribute(&key(name), "symptom").unwrap_or_default()
+pub fn symptom(locale: &Locale, name: &str) -> String {
+    locale.attribute(&key(name), "symptom").unwrap_or_default()
 }

@@ -28,12 +28,12 @@ const ZH: &str = concat!(
 /// The compiled-in English texts.
 #[must_use]
 pub fn english() -> Locale {
-    Locale::read(Lang::En, EN)
+    Locale::parse(Lang::En, EN)
 }
 
 #[cfg(test)]
 fn locale(lang: Lang) -> Locale {
-    Locale::read(lang, lang.pick(EN, ZH))
+    Locale::parse(lang, lang.pick(EN, ZH))
 }
 
 #[cfg(test)]
@@ -44,27 +44,27 @@ mod tests {
 
     use super::*;
 
-    fn keys(text: &str) -> BTreeSet<String> {
+    fn message_keys(text: &str) -> BTreeSet<String> {
         text.lines()
-            .filter(|line| line.starts_with(|sign: char| sign.is_ascii_lowercase()))
+            .filter(|line| line.starts_with(|ch: char| ch.is_ascii_lowercase()))
             .filter_map(|line| line.split_once(" ="))
             .map(|(key, _)| key.to_owned())
             .collect()
     }
 
-    fn values(text: &str) -> BTreeSet<(String, String)> {
+    fn message_variables(text: &str) -> BTreeSet<(String, String)> {
         let mut found = BTreeSet::new();
         let mut key = String::new();
         for line in text.lines() {
             if let Some((name, _)) = line.split_once(" =")
-                && line.starts_with(|sign: char| sign.is_ascii_lowercase())
+                && line.starts_with(|ch: char| ch.is_ascii_lowercase())
             {
                 key = name.to_owned();
             }
             for part in line.split("{ $").skip(1) {
                 let name: String = part
                     .chars()
-                    .take_while(|sign| sign.is_ascii_alphanumeric() || *sign == '-')
+                    .take_while(|ch| ch.is_ascii_alphanumeric() || *ch == '-')
                     .collect();
                 found.insert((key.clone(), name));
             }
@@ -74,23 +74,23 @@ mod tests {
 
     #[test]
     fn both_languages_have_the_same_keys_and_values() {
-        assert_eq!(keys(EN), keys(ZH));
-        assert_eq!(values(EN), values(ZH));
+        assert_eq!(message_keys(EN), message_keys(ZH));
+        assert_eq!(message_variables(EN), message_variables(ZH));
         for lang in [Lang::En, Lang::Zh] {
-            let words = locale(lang);
-            for key in keys(EN) {
-                assert!(words.has(&key), "{lang:?} lacks {key}");
+            let texts = locale(lang);
+            for key in message_keys(EN) {
+                assert!(texts.has(&key), "{lang:?} lacks {key}");
             }
         }
     }
 
     /// The source directories that reference locale keys.
-    const SOURCES: [&str; 2] = [
+    const SOURCE_DIRS: [&str; 2] = [
         concat!(env!("CARGO_MANIFEST_DIR"), "/src"),
         concat!(env!("CARGO_MANIFEST_DIR"), "/../app/src"),
     ];
 
-    const TERMS: [(Lang, &str); 2] = [
+    const TERM_FILES: [(Lang, &str); 2] = [
         (
             Lang::En,
             include_str!("../../../../../www/locales/terms.en.ftl"),
@@ -102,9 +102,9 @@ mod tests {
     ];
 
     /// Everything that the page explains as a term: fields, columns, roles, messages and settings.
-    fn terms() -> BTreeSet<String> {
+    fn explained_terms() -> BTreeSet<String> {
         let mut text = String::new();
-        read(
+        read_sources(
             &Path::new(env!("CARGO_MANIFEST_DIR")).join("../app/src/view"),
             &mut text,
         );
@@ -131,7 +131,7 @@ mod tests {
             Role::Leader,
         ];
         found.extend(roles.map(|role| variants::role_key(role).to_owned()));
-        let known = keys(EN);
+        let known = message_keys(EN);
         found.extend(
             known
                 .iter()
@@ -146,20 +146,20 @@ mod tests {
 
     #[test]
     fn every_term_is_explained_in_both_languages() {
-        for (lang, text) in TERMS {
-            let explained = keys(text);
-            let missing: Vec<_> = terms().difference(&explained).cloned().collect();
+        for (lang, text) in TERM_FILES {
+            let explained = message_keys(text);
+            let missing: Vec<_> = explained_terms().difference(&explained).cloned().collect();
             assert_eq!(missing, Vec::<String>::new(), "{lang:?}");
-            let nameless: Vec<_> = explained.difference(&keys(EN)).cloned().collect();
+            let unknown: Vec<_> = explained.difference(&message_keys(EN)).cloned().collect();
             assert_eq!(
-                nameless,
+                unknown,
                 Vec::<String>::new(),
-                "{lang:?} explains what is not there"
+                "{lang:?} explains undefined keys"
             );
-            let words = Locale::read(lang, text);
+            let texts = Locale::parse(lang, text);
             for key in explained.iter().filter(|key| !key.starts_with("settings-")) {
                 assert!(
-                    words.attribute(key, "source").is_some(),
+                    texts.attribute(key, "source").is_some(),
                     "{lang:?}: {key} has no source"
                 );
             }
@@ -168,13 +168,13 @@ mod tests {
 
     #[test]
     fn every_kind_of_message_is_explained() {
-        let explained = keys(TERMS[0].1);
+        let explained = message_keys(TERM_FILES[0].1);
         let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/i18n/variants.rs");
         let text = fs::read_to_string(source).expect("a readable source");
         let (_, kinds) = text
             .split_once("fn message_key(")
-            .expect("names of messages");
-        let (kinds, _) = kinds.split_once("\n}").expect("an end");
+            .expect("message_key should exist");
+        let (kinds, _) = kinds.split_once("\n}").expect("message_key should end");
         let kinds: Vec<&str> = kinds.split('"').skip(1).step_by(2).collect();
         assert!(kinds.len() >= 20, "{kinds:?}");
         let missing: Vec<_> = kinds
@@ -184,12 +184,12 @@ mod tests {
         assert_eq!(missing, Vec::<&&str>::new());
     }
 
-    /// The locale keys in the sources: string literals right after a call that asks for a text.
-    fn used(folder: &Path, found: &mut BTreeSet<String>) {
-        for entry in fs::read_dir(folder).expect("the sources are there") {
-            let path = entry.expect("a readable folder").path();
+    /// The locale keys in the sources: string literals passed directly to a translation call.
+    fn collect_used_keys(dir: &Path, found: &mut BTreeSet<String>) {
+        for entry in fs::read_dir(dir).expect("source directory should exist") {
+            let path = entry.expect("readable directory entry").path();
             if path.is_dir() {
-                used(&path, found);
+                collect_used_keys(&path, found);
                 continue;
             }
             let text = fs::read_to_string(&path).expect("a readable source");
@@ -199,6 +199,7 @@ mod tests {
                 ".tr(\"",
                 "Message::new(\"",
                 "named(\"",
+                "store_message(\"",
                 "\"field-",
                 "\"fact-",
             ] {
@@ -215,12 +216,12 @@ mod tests {
     #[test]
     fn every_used_key_is_defined() {
         let mut found = BTreeSet::new();
-        for folder in SOURCES {
-            used(Path::new(folder), &mut found);
+        for dir in SOURCE_DIRS {
+            collect_used_keys(Path::new(dir), &mut found);
         }
         found.retain(|key| key.contains('-') && !key.ends_with('-') && !key.contains('{'));
-        let mut known = keys(EN);
-        known.extend(keys(include_str!(
+        let mut known = message_keys(EN);
+        known.extend(message_keys(include_str!(
             "../../../../../www/locales/own-raft.en.ftl"
         )));
         let missing: Vec<_> = found.difference(&known).collect();
@@ -231,16 +232,16 @@ mod tests {
     #[test]
     fn every_key_is_used_somewhere_in_the_sources() {
         let mut text = String::new();
-        for folder in SOURCES {
-            read(Path::new(folder), &mut text);
+        for dir in SOURCE_DIRS {
+            read_sources(Path::new(dir), &mut text);
         }
         let literals: BTreeSet<&str> = text.split('"').collect();
-        let unused: Vec<_> = keys(EN)
+        let unused: Vec<_> = message_keys(EN)
             .into_iter()
             .filter(|key| {
                 !["settings-", "bug-", "scene-", "blocked-"]
                     .iter()
-                    .any(|of| key.starts_with(of))
+                    .any(|prefix| key.starts_with(prefix))
             })
             .filter(|key| !literals.contains(key.as_str()))
             .collect();
@@ -250,17 +251,19 @@ mod tests {
     #[test]
     fn every_scene_has_name_and_texts() {
         let scenes = protocol::SCENES.into_iter();
-        let wanted = scenes
+        let expected = scenes
             .flat_map(|id| ["", "-text", "-next", "-after"].map(|end| format!("scene-{id}{end}")));
-        let known = keys(EN).into_iter().filter(|key| key.starts_with("scene-"));
-        assert_eq!(known.collect::<BTreeSet<_>>(), wanted.collect());
+        let known = message_keys(EN)
+            .into_iter()
+            .filter(|key| key.starts_with("scene-"));
+        assert_eq!(known.collect::<BTreeSet<_>>(), expected.collect());
     }
 
     #[test]
     fn every_setting_has_a_name_and_an_explanation() {
         for spec in types::settings::TABLE {
             let key = format!("settings-{}", spec.name.replace('_', "-"));
-            assert!(keys(EN).contains(&key), "{key}");
+            assert!(message_keys(EN).contains(&key), "{key}");
             // The form explains these two settings with the text beside them.
             let is_plain = ["stores", "preset"].contains(&spec.name);
             for lang in [Lang::En, Lang::Zh] {
@@ -272,34 +275,34 @@ mod tests {
 
     #[test]
     fn every_injected_bug_has_name_and_symptom() {
-        let of = |chapter: &(&str, &'static [&'static str])| chapter.1;
-        let rules = injected_bugs::CHAPTERS.iter().flat_map(of);
+        let bugs_of = |chapter: &(&str, &'static [&'static str])| chapter.1;
+        let rules = injected_bugs::CHAPTERS.iter().flat_map(bugs_of);
         let named: BTreeSet<String> = rules
             .map(|name| format!("bug-{}", name.replace('_', "-")))
             .collect();
-        let known: BTreeSet<String> = keys(EN)
+        let known: BTreeSet<String> = message_keys(EN)
             .into_iter()
             .filter(|key| key.starts_with("bug-"))
             .collect();
         // The finder also shows bugs of stores, which have only a name.
-        let nameless: Vec<_> = named.difference(&known).collect();
-        assert_eq!(nameless, Vec::<&String>::new());
+        let unknown: Vec<_> = named.difference(&known).collect();
+        assert_eq!(unknown, Vec::<&String>::new());
         for lang in [Lang::En, Lang::Zh] {
-            let words = locale(lang);
-            for name in injected_bugs::CHAPTERS.iter().flat_map(of) {
+            let texts = locale(lang);
+            for name in injected_bugs::CHAPTERS.iter().flat_map(bugs_of) {
                 assert!(
-                    !injected_bugs::symptom(&words, name).is_empty(),
+                    !injected_bugs::symptom(&texts, name).is_empty(),
                     "{lang:?}: {name}"
                 );
             }
         }
     }
 
-    fn read(folder: &Path, text: &mut String) {
-        for entry in fs::read_dir(folder).expect("the sources are there") {
-            let path = entry.expect("a readable folder").path();
+    fn read_sources(dir: &Path, text: &mut String) {
+        for entry in fs::read_dir(dir).expect("source directory should exist") {
+            let path = entry.expect("readable directory entry").path();
             if path.is_dir() {
-                read(&path, text);
+                read_sources(&path, text);
             } else {
                 text.push_str(&fs::read_to_string(&path).expect("a readable source"));
             }
@@ -308,12 +311,12 @@ mod tests {
 
     #[test]
     fn count_of_one_uses_singular() {
-        let words = english();
-        let say = |key, count| words.tr(key, [("count", Arg::Count(count))]);
-        assert_eq!(say("history-behind", 1), "checking 1 event");
-        assert_eq!(say("checks-hold", 1), "invariants hold · 1 check");
+        let texts = english();
+        let format = |key, count| texts.tr(key, [("count", Arg::Count(count))]);
+        assert_eq!(format("history-behind", 1), "checking 1 event");
+        assert_eq!(format("checks-hold", 1), "invariants hold · 1 check");
         assert_eq!(
-            say("checks-hold", 3_296),
+            format("checks-hold", 3_296),
             "invariants hold · 3\u{2009}296 checks"
         );
     }
@@ -329,11 +332,12 @@ mod tests {
     fn scheduler_links_are_summarized() {
         let way = |from, to| (StoreId::new(from), StoreId::new(to));
         let scheduler = [way(0, 1), way(1, 0)];
-        let say = |shut: &[_], opened: &[_]| variants::ways(shut, opened).key;
-        assert_eq!(say(&scheduler, &[]), "done-cut-scheduler");
-        assert_eq!(say(&[], &scheduler), "done-join-scheduler");
-        assert_eq!(say(&[way(1, 2)], &[]), "done-block");
-        assert_eq!(say(&[], &[way(1, 2), way(0, 1)]), "done-unblock");
+        let format =
+            |blocked: &[_], unblocked: &[_]| variants::describe_links(blocked, unblocked).key;
+        assert_eq!(format(&scheduler, &[]), "done-cut-scheduler");
+        assert_eq!(format(&[], &scheduler), "done-join-scheduler");
+        assert_eq!(format(&[way(1, 2)], &[]), "done-block");
+        assert_eq!(format(&[], &[way(1, 2), way(0, 1)]), "done-unblock");
     }
 
     #[test]

@@ -9,7 +9,7 @@ impl State {
     /// Where an operation was sent, or what it waits for. `None` if that is not known.
     #[must_use]
     pub fn operation_detail(&self, operation: &OperationFrame) -> Option<Message> {
-        let is_open = |one: &OperationFrame| one.state == OperationState::Open;
+        let is_open = |other: &OperationFrame| other.state == OperationState::Open;
         if is_open(operation) && !self.running() {
             return Some(Message::new("operation-paused"));
         }
@@ -22,8 +22,8 @@ impl State {
             return Some(sentence.with("times", operation.sendings.to_string()));
         }
         let mut all = self.frame.iter().flat_map(|frame| &frame.operations);
-        let is_queued =
-            self.settings().has_sessions() && all.any(|one| one.id < operation.id && is_open(one));
+        let is_queued = self.settings().has_sessions()
+            && all.any(|other| other.id < operation.id && is_open(other));
         match operation.state {
             OperationState::Open if is_queued => Some(Message::new("operation-queued")),
             OperationState::Open => Some(Message::new("operation-looks-for-leader")),
@@ -49,7 +49,7 @@ mod tests {
     use types::{action::OperationId, id::StoreId, store::Command, time::VirtualTime};
 
     use super::*;
-    use crate::{commands::tests::page, state::tests::frame};
+    use crate::{commands::tests::open_page, state::tests::frame};
 
     fn operation(id: u64, state: OperationState, sendings: u32) -> OperationFrame {
         OperationFrame {
@@ -65,7 +65,7 @@ mod tests {
 
     #[test]
     fn ended_operation_does_not_look_for_the_leader() {
-        let (state, at) = (page(frame(1_000)), VirtualTime::ZERO);
+        let (state, at) = (open_page(frame(1_000)), VirtualTime::ZERO);
         for end in [
             OperationState::NeverSent { at },
             OperationState::Unknown { since: at },
@@ -80,15 +80,15 @@ mod tests {
         frame.settings.set("sessions", "on").expect("a setting");
         let queued = operation(2, OperationState::Open, 0);
         frame.operations = vec![operation(1, OperationState::Open, 1), queued.clone()];
-        let detail = page(frame).operation_detail(&queued);
+        let detail = open_page(frame).operation_detail(&queued);
         assert_eq!(detail, Some(Message::new("operation-queued")));
     }
 
     #[test]
     fn reset_of_an_exercise_starts_at_its_scene() {
-        let mut state = page(frame(1_000));
+        let mut state = open_page(frame(1_000));
         assert_eq!(state.reset_question(), "confirm-reset");
-        state.host.scene = protocol::scene::Scene::read("\"campaign S1\"");
+        state.host.scene = protocol::scene::Scene::parse("\"campaign S1\"");
         assert_eq!(state.reset_question(), "confirm-reset-scene");
     }
 }

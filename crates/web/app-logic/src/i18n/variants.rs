@@ -4,8 +4,8 @@
 use protocol::{DiskKind, Notice, OpenError, QueryError, ReplayError};
 use types::{
     action::{Action, CrashMoment, MessageAction, Misuse},
-    event::MadeBy,
-    frame::{Held, Holder, Life, LossReason, OperationState, Owed},
+    event::OutputId,
+    frame::{Held, HoldReason, LossReason, OperationState, PendingIo, ProcessStatus},
     id::StoreId,
     io::Stop,
     raft::{EntryKind, MessageKind, Preset, Role},
@@ -18,21 +18,21 @@ use crate::{
     commands,
     i18n::{
         Arg, Message, admin,
-        format::{ends, family, shown, shown_in},
+        format::{display_bounds, display_bytes, display_key, family_prefix},
         injected_bugs,
     },
     state::{PageNotice, links::Way, setup::SetupError},
 };
 
 /// The part of a locale key after its first hyphen.
-fn name_of(key: &'static str) -> &'static str {
+fn strip_key_prefix(key: &'static str) -> &'static str {
     key.split_once('-').map_or(key, |(_, name)| name)
 }
 
 /// The name of a role.
 #[must_use]
-pub fn role(role: Role) -> &'static str {
-    name_of(role_key(role))
+pub fn role_name(role: Role) -> &'static str {
+    strip_key_prefix(role_key(role))
 }
 
 /// The locale key of a role.
@@ -48,20 +48,20 @@ pub const fn role_key(role: Role) -> &'static str {
 
 /// The name of a store's process state.
 #[must_use]
-pub fn process_state(life: &Life) -> &'static str {
-    name_of(process_state_key(life))
+pub fn process_state_name(status: &ProcessStatus) -> &'static str {
+    strip_key_prefix(process_state_key(status))
 }
 
 /// The locale key of a store's process state.
 #[must_use]
-pub const fn process_state_key(life: &Life) -> &'static str {
-    match life {
-        Life::Starting => "life-starting",
-        Life::Up => "life-up",
-        Life::Late => "life-late",
-        Life::Paused => "life-paused",
-        Life::Crashed => "life-crashed",
-        Life::Stopped(_) => "life-stopped",
+pub const fn process_state_key(status: &ProcessStatus) -> &'static str {
+    match status {
+        ProcessStatus::Starting => "life-starting",
+        ProcessStatus::Up => "life-up",
+        ProcessStatus::Late => "life-late",
+        ProcessStatus::Paused => "life-paused",
+        ProcessStatus::Crashed => "life-crashed",
+        ProcessStatus::Stopped(_) => "life-stopped",
     }
 }
 
@@ -94,8 +94,8 @@ pub const fn message_key(kind: MessageKind) -> &'static str {
 
 /// The name of a peer's snapshot state.
 #[must_use]
-pub fn snapshot(state: SnapshotState) -> &'static str {
-    name_of(snapshot_key(state))
+pub fn snapshot_name(state: SnapshotState) -> &'static str {
+    strip_key_prefix(snapshot_key(state))
 }
 
 /// The locale key of a peer's snapshot state.
@@ -132,30 +132,30 @@ pub const fn preset_key(preset: Preset) -> &'static str {
 
 /// The name of the reason why a message was lost.
 #[must_use]
-pub const fn loss(reason: LossReason) -> &'static str {
+pub const fn loss_name(reason: LossReason) -> &'static str {
     match reason {
         LossReason::Cut => "cut",
-        LossReason::Chance => "chance",
+        LossReason::Random => "chance",
         LossReason::Down => "down",
         LossReason::Full => "full",
-        LossReason::Hand => "hand",
+        LossReason::User => "hand",
     }
 }
 
 /// The name of a message's holder. Empty if it is not held.
 #[must_use]
-pub fn holder(held: Option<Held>) -> &'static str {
+pub fn holder_name(held: Option<Held>) -> &'static str {
     match held.map(|held| held.by) {
         None => "",
-        Some(Holder::Hand) => "hand",
-        Some(Holder::Link) => "link",
+        Some(HoldReason::User) => "hand",
+        Some(HoldReason::Link) => "link",
     }
 }
 
 /// The name of a kind of entry.
 #[must_use]
-pub fn entry(kind: EntryKind) -> &'static str {
-    name_of(entry_key(kind))
+pub fn entry_name(kind: EntryKind) -> &'static str {
+    strip_key_prefix(entry_key(kind))
 }
 
 /// The locale key for an entry without a command.
@@ -170,8 +170,8 @@ pub const fn entry_key(kind: EntryKind) -> &'static str {
 
 /// The name of an operation's state.
 #[must_use]
-pub fn operation(state: &OperationState) -> &'static str {
-    name_of(operation_key(state))
+pub fn operation_name(state: &OperationState) -> &'static str {
+    strip_key_prefix(operation_key(state))
 }
 
 /// The locale key of an operation's state.
@@ -188,15 +188,15 @@ pub const fn operation_key(state: &OperationState) -> &'static str {
 
 /// Describes what is blocking virtual time.
 #[must_use]
-pub fn owed(owed: Owed) -> Message {
-    match owed {
-        Owed::Answer { store } => named("held-answer", store),
-        Owed::Disk { store, .. } => named("held-disk", store),
-        Owed::Load { store } => named("held-load", store),
+pub fn describe_blocker(blocker: PendingIo) -> Message {
+    match blocker {
+        PendingIo::Output { store } => store_message("held-answer", store),
+        PendingIo::Disk { store, .. } => store_message("held-disk", store),
+        PendingIo::Load { store } => store_message("held-load", store),
     }
 }
 
-pub(super) fn named(key: &'static str, store: StoreId) -> Message {
+pub(super) fn store_message(key: &'static str, store: StoreId) -> Message {
     let name = match store {
         StoreId::SCHEDULER => Arg::Message(Message::new("scheduler-name")),
         store => store.to_string().into(),
@@ -206,21 +206,21 @@ pub(super) fn named(key: &'static str, store: StoreId) -> Message {
 
 /// Describes why an action was rejected.
 #[must_use]
-pub fn misuse(misuse: &Misuse) -> Message {
+pub fn describe_misuse(misuse: &Misuse) -> Message {
     match misuse {
-        Misuse::NoSuchStore { store } => named("misuse-no-such-store", *store),
-        Misuse::NotRunning { store } => named("misuse-not-running", *store),
-        Misuse::AlreadyRunning { store } => named("misuse-already-running", *store),
-        Misuse::NotDown { store } => named("misuse-not-down", *store),
-        Misuse::AlreadyPaused { store } => named("misuse-already-paused", *store),
-        Misuse::NotPaused { store } => named("misuse-not-paused", *store),
+        Misuse::NoSuchStore { store } => store_message("misuse-no-such-store", *store),
+        Misuse::NotRunning { store } => store_message("misuse-not-running", *store),
+        Misuse::AlreadyRunning { store } => store_message("misuse-already-running", *store),
+        Misuse::NotDown { store } => store_message("misuse-not-down", *store),
+        Misuse::AlreadyPaused { store } => store_message("misuse-already-paused", *store),
+        Misuse::NotPaused { store } => store_message("misuse-not-paused", *store),
         Misuse::BadRate => Message::new("misuse-bad-rate"),
         Misuse::NoScheduler => Message::new("misuse-no-scheduler"),
         Misuse::NoIdLeft => Message::new("misuse-no-id-left"),
         Misuse::TooManyStores { limit } => {
             Message::new("misuse-too-many-stores").with("limit", limit.to_string())
         }
-        Misuse::LastStore { store } => named("misuse-last-store", *store),
+        Misuse::LastStore { store } => store_message("misuse-last-store", *store),
         Misuse::NoSuchRules { name } => {
             Message::new("misuse-no-such-bug").with("rule", name.clone())
         }
@@ -235,7 +235,7 @@ pub fn misuse(misuse: &Misuse) -> Message {
             .with("bytes", bytes.to_string())
             .with("limit", limit.to_string()),
         Misuse::EmptyKey => Message::new("misuse-empty-key"),
-        Misuse::NoSuchLink { store } => named("misuse-no-such-link", *store),
+        Misuse::NoSuchLink { store } => store_message("misuse-no-such-link", *store),
         Misuse::NoSuchMessage { id } => message_misuse("misuse-no-such-message", *id),
         Misuse::MessageHeld { id } => message_misuse("misuse-message-held", *id),
         Misuse::MessageNotHeld { id } => message_misuse("misuse-message-not-held", *id),
@@ -247,7 +247,7 @@ pub fn misuse(misuse: &Misuse) -> Message {
             .with("name", name.clone())
             .with("min", min.to_string())
             .with("max", max.to_string()),
-        Misuse::Setting(error) => setting(error),
+        Misuse::Setting(error) => describe_setting_error(error),
         Misuse::OwnServers => Message::new("misuse-own-servers"),
         Misuse::RunEnded => Message::new("misuse-run-ended"),
         Misuse::FixedMembership => Message::new("misuse-fixed-membership"),
@@ -260,7 +260,7 @@ pub fn misuse(misuse: &Misuse) -> Message {
     }
 }
 
-fn message_misuse(key: &'static str, id: MadeBy) -> Message {
+fn message_misuse(key: &'static str, id: OutputId) -> Message {
     Message::new(key).with("message", id.to_string())
 }
 
@@ -272,7 +272,7 @@ pub fn misuse_name(misuse: &Misuse) -> &'static str {
 
 /// Describes an invalid setting.
 #[must_use]
-pub fn setting(error: &SettingError) -> Message {
+pub fn describe_setting_error(error: &SettingError) -> Message {
     match error {
         SettingError::Unknown { name } => {
             Message::new("setting-error-unknown").with("setting", name.clone())
@@ -306,7 +306,7 @@ pub fn setting(error: &SettingError) -> Message {
 
 /// Describes why the settings may prevent an election.
 #[must_use]
-pub fn election(warning: ElectionWarning) -> Message {
+pub fn describe_election_warning(warning: ElectionWarning) -> Message {
     match warning {
         ElectionWarning::TooSlow {
             vote_ms,
@@ -325,11 +325,11 @@ pub fn election(warning: ElectionWarning) -> Message {
 
 /// Describes an invalid URL parameter.
 #[must_use]
-pub fn setup(error: &SetupError) -> Message {
+pub fn describe_setup_error(error: &SetupError) -> Message {
     match error {
         SetupError::Cluster(text) => Message::new("setup-bad-cluster").with("text", text.clone()),
-        SetupError::Setting(error) => setting(error),
-        SetupError::Misspelt { name, meant } => Message::new("setup-misspelt")
+        SetupError::Setting(error) => describe_setting_error(error),
+        SetupError::Misspelled { name, meant } => Message::new("setup-misspelt")
             .with("name", name.clone())
             .with("meant", *meant),
         SetupError::Choice {
@@ -340,8 +340,8 @@ pub fn setup(error: &SetupError) -> Message {
             .with("name", name.clone())
             .with("text", text.clone())
             .with("choices", choices.clone()),
-        SetupError::Twice(name) => Message::new("setup-twice").with("name", name.clone()),
-        SetupError::Without(name, needed) => Message::new("setup-without")
+        SetupError::Duplicate(name) => Message::new("setup-twice").with("name", name.clone()),
+        SetupError::Requires(name, needed) => Message::new("setup-without")
             .with("name", *name)
             .with("needed", *needed),
         SetupError::NotEmbedded(name) => Message::new("setup-not-embedded").with("name", *name),
@@ -350,10 +350,10 @@ pub fn setup(error: &SetupError) -> Message {
 
 /// Describes why a command failed.
 #[must_use]
-pub fn reply(error: &ReplyError) -> Message {
+pub fn describe_reply_error(error: &ReplyError) -> Message {
     match error {
         ReplyError::NotLeader { leader, .. } => match leader {
-            Some(peer) => named("reply-not-leader-hint", peer.store),
+            Some(peer) => store_message("reply-not-leader-hint", peer.store),
             None => Message::new("reply-not-leader"),
         },
         ReplyError::EpochNotMatch { .. } => Message::new("reply-epoch-not-match"),
@@ -384,7 +384,7 @@ pub fn reply(error: &ReplyError) -> Message {
 
 /// Describes why a store stopped itself.
 #[must_use]
-pub fn stop(stop: &Stop) -> Message {
+pub fn describe_stop(stop: &Stop) -> Message {
     match stop {
         Stop::CorruptRow { table, reason } => Message::new("stop-corrupt-row")
             .with("table", table.name())
@@ -420,19 +420,19 @@ pub fn stop(stop: &Stop) -> Message {
 
 /// Describes why a query failed.
 #[must_use]
-pub fn query(error: &QueryError) -> Message {
+pub fn describe_query_error(error: &QueryError) -> Message {
     match error {
-        QueryError::NoSuchStore { store } => named("query-no-such-store", *store),
-        QueryError::Silent { store } => named("query-silent", *store),
+        QueryError::NoSuchStore { store } => store_message("query-no-such-store", *store),
+        QueryError::Unresponsive { store } => store_message("query-silent", *store),
         QueryError::Disk { reason } => Message::new("query-disk").with("reason", reason.clone()),
     }
 }
 
 /// Describes why a cluster could not be opened.
 #[must_use]
-pub fn open(error: &OpenError) -> Message {
+pub fn describe_open_error(error: &OpenError) -> Message {
     match error {
-        OpenError::Settings(error) => setting(error),
+        OpenError::Settings(error) => describe_setting_error(error),
         OpenError::Newer { reason } => Message::new("open-newer").with("reason", reason.clone()),
         OpenError::Older { reason } => Message::new("open-older").with("reason", reason.clone()),
         OpenError::Corrupt { reason } => {
@@ -446,12 +446,12 @@ pub fn open(error: &OpenError) -> Message {
 
 /// The name and the texts of a notice. A stopped store has a text of its own.
 #[must_use]
-pub fn notice(notice: &Notice) -> (&'static str, Vec<Message>) {
+pub fn describe_notice(notice: &Notice) -> (&'static str, Vec<Message>) {
     match notice {
-        Notice::CannotOpen(error) => ("CannotOpen", vec![open(error)]),
+        Notice::CannotOpen(error) => ("CannotOpen", vec![describe_open_error(error)]),
         Notice::DiskRefused { store, reason } => (
             "DiskRefused",
-            vec![named("notice-disk-refused", *store).with("reason", reason.clone())],
+            vec![store_message("notice-disk-refused", *store).with("reason", reason.clone())],
         ),
         Notice::Unsaved { reason } => (
             "Unsaved",
@@ -459,7 +459,10 @@ pub fn notice(notice: &Notice) -> (&'static str, Vec<Message>) {
         ),
         Notice::StoreStopped { store, stop: why } => (
             "StoreStopped",
-            vec![named("notice-store-stopped", *store), stop(why)],
+            vec![
+                store_message("notice-store-stopped", *store),
+                describe_stop(why),
+            ],
         ),
         Notice::Refused { reason } => (
             "Refused",
@@ -470,12 +473,12 @@ pub fn notice(notice: &Notice) -> (&'static str, Vec<Message>) {
 
 /// The name and the texts of a notice of the page.
 #[must_use]
-pub fn explain(tell: &PageNotice) -> (&'static str, Vec<Message>) {
-    match tell {
-        PageNotice::Notice(told) => notice(told),
-        PageNotice::Misuse(error) => ("Misuse", vec![misuse(error)]),
+pub fn describe_page_notice(notice: &PageNotice) -> (&'static str, Vec<Message>) {
+    match notice {
+        PageNotice::Notice(inner) => describe_notice(inner),
+        PageNotice::Misuse(error) => ("Misuse", vec![describe_misuse(error)]),
         PageNotice::AdminFailed(_, action, error) => {
-            ("AdminFailed", admin::failure(action, *error))
+            ("AdminFailed", admin::describe_failure(action, *error))
         }
         PageNotice::Waits(why) => (
             "Waits",
@@ -485,10 +488,16 @@ pub fn explain(tell: &PageNotice) -> (&'static str, Vec<Message>) {
             "Unreadable",
             vec![Message::new("notice-unreadable").with("reason", reason.clone())],
         ),
-        PageNotice::NoFile(error) => ("NoFile", vec![Message::new("notice-no-file"), query(error)]),
+        PageNotice::NoFile(error) => (
+            "NoFile",
+            vec![Message::new("notice-no-file"), describe_query_error(error)],
+        ),
         PageNotice::NotAllowed => ("NotAllowed", vec![Message::new("notice-not-allowed")]),
         PageNotice::InThePast => ("InThePast", vec![Message::new("notice-in-the-past")]),
-        PageNotice::Crashed(store, moment) => ("Crashed", vec![named(crashed(*moment), *store)]),
+        PageNotice::Crashed(store, moment) => (
+            "Crashed",
+            vec![store_message(crash_notice_key(*moment), *store)],
+        ),
         PageNotice::TooLong => ("TooLong", vec![Message::new("notice-too-long")]),
         PageNotice::NoRecording(error) => (
             "NoRecording",
@@ -516,7 +525,7 @@ pub fn explain(tell: &PageNotice) -> (&'static str, Vec<Message>) {
             "File",
             vec![Message::new("notice-file").with("reason", reason.clone())],
         ),
-        PageNotice::Value(error) => ("Value", vec![setup(error)]),
+        PageNotice::Value(error) => ("Value", vec![describe_setup_error(error)]),
         PageNotice::Ignored(names) => (
             "Ignored",
             vec![Message::new("notice-ignored").with("names", names.join(", "))],
@@ -524,9 +533,9 @@ pub fn explain(tell: &PageNotice) -> (&'static str, Vec<Message>) {
     }
 }
 
-/// The locale key of where the disks are stored.
+/// The name of where the disks are stored.
 #[must_use]
-pub const fn disks(kind: &DiskKind) -> &'static str {
+pub const fn disk_kind_name(kind: &DiskKind) -> &'static str {
     match kind {
         DiskKind::IndexedDb => "indexeddb",
         DiskKind::Memory { .. } => "memory",
@@ -536,7 +545,7 @@ pub const fn disks(kind: &DiskKind) -> &'static str {
 
 /// Describes a user action.
 #[must_use]
-pub fn action(action: &Action) -> Message {
+pub fn describe_action(action: &Action) -> Message {
     let list = |stores: &[StoreId]| {
         stores
             .iter()
@@ -554,48 +563,48 @@ pub fn action(action: &Action) -> Message {
                 .join(" | "),
         ),
         Action::Heal => Message::new("done-heal"),
-        Action::Operator { request } => admin::operator(request),
+        Action::Operator { request } => admin::describe_operator(request),
         Action::Submit { command, .. } => {
             Message::new("done-submit").with("command", command_text(command))
         }
         Action::Set { name, value } => Message::new("done-set")
             .with("setting", name.clone())
             .with("value", value.to_string()),
-        Action::Block { ways: shut } => ways(shut, &[]),
-        Action::Admin { store, request } => admin::command(&request.command, *store),
+        Action::Block { ways: blocked } => describe_links(blocked, &[]),
+        Action::Admin { store, request } => admin::describe_command(&request.command, *store),
         Action::Link { from, to, plan } => Message::new(match plan {
             None => "done-link-usual",
             Some(plan) if plan.clogged => "done-link-clogged",
             Some(_) => "done-link",
         })
         .with("way", format!("{from} → {to}")),
-        Action::Message { id, action, .. } => message_action(*action, *id),
-        Action::Resume { store } => named("done-resume", *store),
-        Action::Drift { store, rate } => named("done-drift", *store)
-            .with("ahead", rate.ahead.to_string())
-            .with("of", rate.of.to_string()),
-        Action::FillDisk { store, full: true } => named("done-fill-disk", *store),
-        Action::FillDisk { store, full: false } => named("done-make-room", *store),
-        Action::CrashAt { store, moment } => named(planned_crash(*moment), *store),
+        Action::Message { id, action, .. } => describe_message_action(*action, *id),
+        Action::Resume { store } => store_message("done-resume", *store),
+        Action::Drift { store, rate } => store_message("done-drift", *store)
+            .with("ahead", rate.numer.to_string())
+            .with("of", rate.denom.to_string()),
+        Action::FillDisk { store, full: true } => store_message("done-fill-disk", *store),
+        Action::FillDisk { store, full: false } => store_message("done-make-room", *store),
+        Action::CrashAt { store, moment } => store_message(planned_crash_key(*moment), *store),
         Action::Workload(None) => Message::new("done-stop-workload"),
         Action::Workload(Some(workload)) => {
             Message::new("done-start-workload").with("rate", workload.per_second.to_string())
         }
         Action::AddStore => Message::new("done-add-store"),
         Action::ForgetRoutes => Message::new("done-forget-routes"),
-        Action::Rule { store, name: None } => named("done-rule-correct", *store),
+        Action::Rule { store, name: None } => store_message("done-rule-correct", *store),
         Action::Rule {
             store,
             name: Some(name),
-        } => named("done-rule", *store).with("rule", injected_bugs::title(name)),
-        _ => match commands::of(action) {
-            Some((command, store)) => named(command.done, store),
+        } => store_message("done-rule", *store).with("rule", injected_bugs::title(name)),
+        _ => match commands::for_action(action) {
+            Some((command, store)) => store_message(command.done, store),
             None => Message::new(<&str>::from(action)),
         },
     }
 }
 
-const fn crashed(moment: CrashMoment) -> &'static str {
+const fn crash_notice_key(moment: CrashMoment) -> &'static str {
     match moment {
         CrashMoment::BeforeVote => "notice-crashed-vote",
         CrashMoment::AfterAppend => "notice-crashed-append",
@@ -603,7 +612,7 @@ const fn crashed(moment: CrashMoment) -> &'static str {
     }
 }
 
-const fn planned_crash(moment: Option<CrashMoment>) -> &'static str {
+const fn planned_crash_key(moment: Option<CrashMoment>) -> &'static str {
     match moment {
         Some(CrashMoment::BeforeVote) => "done-crash-before-vote",
         Some(CrashMoment::AfterAppend) => "done-crash-after-append",
@@ -612,47 +621,47 @@ const fn planned_crash(moment: Option<CrashMoment>) -> &'static str {
     }
 }
 
-/// Describes a change to blocked links: `shut` were blocked and `opened` were unblocked.
+/// Describes a change to the set of blocked links.
 #[must_use]
-pub fn ways(shut: &[Way], opened: &[Way]) -> Message {
-    let of_scheduler = |ways: &[Way]| {
-        let ends = |(from, to): &Way| [*from, *to].contains(&StoreId::SCHEDULER);
-        !ways.is_empty() && ways.iter().all(ends)
+pub fn describe_links(blocked: &[Way], unblocked: &[Way]) -> Message {
+    let are_scheduler_links = |ways: &[Way]| {
+        let has_scheduler = |(from, to): &Way| [*from, *to].contains(&StoreId::SCHEDULER);
+        !ways.is_empty() && ways.iter().all(has_scheduler)
     };
-    match shut {
-        [] if of_scheduler(opened) => Message::new("done-join-scheduler"),
-        shut if of_scheduler(shut) => Message::new("done-cut-scheduler"),
-        shut => ways_of_servers(shut),
+    match blocked {
+        [] if are_scheduler_links(unblocked) => Message::new("done-join-scheduler"),
+        blocked if are_scheduler_links(blocked) => Message::new("done-cut-scheduler"),
+        blocked => describe_server_links(blocked),
     }
 }
 
-/// Like [`ways`] for a student's servers, where number 0 is a server and not the scheduler.
+/// Like [`describe_links`] for a student's servers, where id 0 is not the scheduler.
 #[must_use]
-pub fn ways_of_servers(shut: &[Way]) -> Message {
+pub fn describe_server_links(blocked: &[Way]) -> Message {
     let way = |(from, to): &Way| format!("{from} → {to}");
-    let ways: Vec<String> = shut.iter().map(way).collect();
-    match shut {
+    let ways: Vec<String> = blocked.iter().map(way).collect();
+    match blocked {
         [] => Message::new("done-unblock"),
         _ => Message::new("done-block").with("ways", ways.join(", ")),
     }
 }
 
-/// Like [`action`] for a student's servers.
+/// Like [`describe_action`] for a student's servers.
 #[must_use]
-pub fn action_on_servers(done: &Action) -> Message {
-    let mut sentence = action(done);
+pub fn describe_server_action(action: &Action) -> Message {
+    let mut sentence = describe_action(action);
     let stores = sentence
         .args
         .iter_mut()
         .filter(|(name, _)| *name == "store");
-    for ((_, name), store) in stores.zip(done.store()) {
+    for ((_, name), store) in stores.zip(action.store()) {
         *name = store.to_string().into();
     }
     sentence
 }
 
 /// Describes a user action on a message.
-fn message_action(action: MessageAction, id: MadeBy) -> Message {
+fn describe_message_action(action: MessageAction, id: OutputId) -> Message {
     let sentence = match action {
         MessageAction::Hold => Message::new("done-message-hold"),
         MessageAction::Release => Message::new("done-message-release"),
@@ -670,41 +679,43 @@ fn message_action(action: MessageAction, id: MadeBy) -> Message {
 pub fn command_text(command: &Command) -> String {
     match command {
         Command::Put { cf, key, value } => {
-            format!("put {} = {}", shown_in(*cf, key), shown(value))
+            format!("put {} = {}", display_key(*cf, key), display_bytes(value))
         }
-        Command::Get { cf, key } => format!("get {}", shown_in(*cf, key)),
-        Command::Delete { cf, key } => format!("delete {}", shown_in(*cf, key)),
+        Command::Get { cf, key } => format!("get {}", display_key(*cf, key)),
+        Command::Delete { cf, key } => format!("delete {}", display_key(*cf, key)),
         Command::Scan {
             cf,
             start,
             end,
             limit,
         } => {
-            let (start, end) = ends(start, end);
-            format!("scan {}[{start}, {end}) ≤ {limit}", family(*cf))
+            let (start, end) = display_bounds(start, end);
+            format!("scan {}[{start}, {end}) ≤ {limit}", family_prefix(*cf))
         }
-        Command::Append { key, value } => format!("append {} += {}", shown(key), shown(value)),
+        Command::Append { key, value } => {
+            format!("append {} += {}", display_bytes(key), display_bytes(value))
+        }
         Command::CompareAndSet { key, expected, new } => {
             let expected = expected
                 .as_ref()
-                .map_or("∅".to_owned(), |value| shown(value));
+                .map_or("∅".to_owned(), |value| display_bytes(value));
             format!(
                 "compare-and-set {} = {expected} → {}",
-                shown(key),
-                shown(new)
+                display_bytes(key),
+                display_bytes(new)
             )
         }
         Command::Batch { changes } => {
-            let changes: Vec<String> = changes.iter().map(change).collect();
+            let changes: Vec<String> = changes.iter().map(format_change).collect();
             format!("batch {}", changes.join(", "))
         }
     }
 }
 
-fn change(Change { cf, key, value }: &Change) -> String {
-    let key = shown_in(*cf, key);
+fn format_change(Change { cf, key, value }: &Change) -> String {
+    let key = display_key(*cf, key);
     match value {
-        Some(value) => format!("{key} = {}", shown(value)),
+        Some(value) => format!("{key} = {}", display_bytes(value)),
         None => format!("{key} = ∅"),
     }
 }

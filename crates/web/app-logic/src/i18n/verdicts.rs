@@ -5,14 +5,14 @@ use types::{
     id::{PeerId, StoreId},
     raft::{LogIndex, LogPosition, Role},
     store::Region,
-    verdict::{HistoryVerdict, Invariant, Placed, Seen, Violation},
+    verdict::{HistoryOp, HistoryVerdict, Invariant, TraceEvent, Violation},
 };
 
-use crate::i18n::{Arg, Message, facts, format::shown, variants};
+use crate::i18n::{Arg, Message, facts, format::display_bytes, variants};
 
 /// The locale key of an invariant's name. Its attribute `rule` states what must hold.
 #[must_use]
-pub const fn invariant(invariant: Invariant) -> &'static str {
+pub const fn invariant_key(invariant: Invariant) -> &'static str {
     match invariant {
         Invariant::ElectionSafety => "invariant-election-safety",
         Invariant::LeaderAppendOnly => "invariant-leader-append-only",
@@ -31,33 +31,33 @@ pub const fn invariant(invariant: Invariant) -> &'static str {
         Invariant::Progress => "invariant-progress",
         Invariant::Linearizable => "invariant-linearizable",
         Invariant::Liveness => "invariant-liveness",
-        Invariant::RangesApart => "invariant-ranges-apart",
-        Invariant::EpochNamesShape => "invariant-epoch-names-shape",
-        Invariant::SplitTiles => "invariant-split-tiles",
-        Invariant::GoneForGood => "invariant-gone-for-good",
-        Invariant::KeysTiled => "invariant-keys-tiled",
+        Invariant::DisjointRanges => "invariant-ranges-apart",
+        Invariant::EpochConsistency => "invariant-epoch-names-shape",
+        Invariant::SplitCoverage => "invariant-split-tiles",
+        Invariant::RemovalPermanent => "invariant-gone-for-good",
+        Invariant::KeyCoverage => "invariant-keys-tiled",
         Invariant::ServedInRange => "invariant-served-in-range",
         Invariant::EpochChecked => "invariant-epoch-checked",
-        Invariant::SplitTooLate => "invariant-split-too-late",
-        Invariant::InstallWhole => "invariant-install-whole",
+        Invariant::StaleSplit => "invariant-split-too-late",
+        Invariant::AtomicSnapshot => "invariant-install-whole",
         Invariant::DataInRange => "invariant-data-in-range",
-        Invariant::LeaversGone => "invariant-leavers-gone",
-        Invariant::RoutesForward => "invariant-routes-forward",
-        Invariant::BatchWhole => "invariant-batch-whole",
-        Invariant::PairsConserved => "invariant-pairs-conserved",
+        Invariant::PeerCleanup => "invariant-leavers-gone",
+        Invariant::MonotonicRoutes => "invariant-routes-forward",
+        Invariant::AtomicBatch => "invariant-batch-whole",
+        Invariant::DataPreserved => "invariant-pairs-conserved",
     }
 }
 
 /// Describes an invariant violation. `holders` is the number of voters that had persisted the
 /// entry, and the total number of voters. `other` is another leader of the same term.
 #[must_use]
-pub fn happened(
+pub fn describe_violation(
     violation: &Violation,
     holders: Option<(usize, usize)>,
     other: Option<StoreId>,
 ) -> Message {
     let with_index = violation.index > LogIndex::ZERO;
-    let short = holders.filter(|(holders, voters)| *holders <= voters / 2);
+    let minority = holders.filter(|(holders, voters)| *holders <= voters / 2);
     let key = match violation.invariant {
         Invariant::ElectionSafety if other.is_some() => "broke-two-leaders",
         Invariant::ElectionSafety => "broke-leader",
@@ -67,7 +67,7 @@ pub fn happened(
         Invariant::LogMatching if with_index => "broke-log",
         Invariant::LeaderCompleteness if with_index => "broke-lacks",
         Invariant::StateMachineSafety if with_index => "broke-data",
-        Invariant::CommittedOnQuorum if short.is_some() => "broke-quorum",
+        Invariant::CommittedOnQuorum if minority.is_some() => "broke-quorum",
         Invariant::CommittedOnQuorum if with_index => "broke-early",
         Invariant::CommittedImmutable if with_index => "broke-committed",
         Invariant::CurrentTermCommit if with_index => "broke-old-term",
@@ -75,9 +75,9 @@ pub fn happened(
         _ if with_index => "broke-at-entry",
         _ => "broke-in-region",
     };
-    let (holders, voters) = short.unwrap_or_default();
+    let (holders, voters) = minority.unwrap_or_default();
     let other = other.map(|other| other.to_string());
-    facts::in_term(Message::new(key), violation.term)
+    facts::with_term(Message::new(key), violation.term)
         .with("store", violation.store.to_string())
         .with("other", other.unwrap_or_default())
         .with("index", violation.index.to_string())
@@ -88,18 +88,18 @@ pub fn happened(
 
 /// The name of a linearizability verdict.
 #[must_use]
-pub const fn history(verdict: &HistoryVerdict) -> &'static str {
+pub const fn history_name(verdict: &HistoryVerdict) -> &'static str {
     match verdict {
         HistoryVerdict::Linearizable => "yes",
         HistoryVerdict::Undecided { .. } => "undecided",
         HistoryVerdict::Broken(_) => "no",
-        HistoryVerdict::Unwatched => "unwatched",
+        HistoryVerdict::Unchecked => "unwatched",
     }
 }
 
 /// Formats an operation and its reply in a language-independent notation.
 #[must_use]
-pub fn placed(placed: &Placed) -> String {
+pub fn format_operation(placed: &HistoryOp) -> String {
     let command = variants::command_text(&placed.command);
     match &placed.result {
         Some(result) => match result_text(result) {
@@ -113,7 +113,7 @@ pub fn placed(placed: &Placed) -> String {
 fn result_text(result: &types::store::CommandResult) -> String {
     use types::store::CommandResult as Result;
     let value = |value: &Option<bytes::Bytes>| match value {
-        Some(value) => shown(value),
+        Some(value) => display_bytes(value),
         None => "∅".to_owned(),
     };
     match result {
@@ -127,29 +127,33 @@ fn result_text(result: &types::store::CommandResult) -> String {
 
 /// One step of a trace.
 #[must_use]
-pub fn step(seen: &Seen, region: &Region) -> Message {
+pub fn describe_step(seen: &TraceEvent, region: &Region) -> Message {
     let name = |peer: &PeerId| facts::peer_name(&region.peers, *peer);
-    let about = |key, peer: &PeerId| Message::new(key).with("store", name(peer));
-    let upto = |key, index: String| Message::new(key).with("index", index);
+    let with_peer = |key, peer: &PeerId| Message::new(key).with("store", name(peer));
+    let with_index = |key, index: String| Message::new(key).with("index", index);
     match seen {
-        Seen::Started(term, last) => facts::in_term(upto("seen-started", position(*last)), *term),
-        Seen::Down => Message::new("seen-down"),
-        Seen::Term(term) => facts::in_term(Message::new("fact-term-changed"), *term),
-        Seen::Role(role, term) => facts::in_term(Message::new(role_key(*role)), *term),
-        Seen::Voted(peer, term) => facts::in_term(about("seen-voted", peer), *term),
-        Seen::Refused(peer, term) => facts::in_term(about("seen-refused", peer), *term),
-        Seen::Counted(peer, true) => about("seen-counted-yes", peer),
-        Seen::Counted(peer, false) => about("seen-counted-no", peer),
-        Seen::Appended(last) => upto("seen-appended", position(*last)),
-        Seen::ConflictsDeleted(from) => upto("fact-conflicts-deleted", from.to_string()),
-        Seen::Durable(to) => upto("fact-durable", to.to_string()),
-        Seen::Committed(to) => upto("seen-committed", to.to_string()),
-        Seen::Applied(to) => upto("fact-applied", to.to_string()),
-        Seen::Flushed(to) => upto("fact-flushed", to.to_string()),
-        Seen::Progressed(peer, matched, next) => about("fact-progressed", peer)
+        TraceEvent::Started(term, last) => {
+            facts::with_term(with_index("seen-started", format_position(*last)), *term)
+        }
+        TraceEvent::Down => Message::new("seen-down"),
+        TraceEvent::Term(term) => facts::with_term(Message::new("fact-term-changed"), *term),
+        TraceEvent::Role(role, term) => facts::with_term(Message::new(role_key(*role)), *term),
+        TraceEvent::Voted(peer, term) => facts::with_term(with_peer("seen-voted", peer), *term),
+        TraceEvent::Refused(peer, term) => facts::with_term(with_peer("seen-refused", peer), *term),
+        TraceEvent::Counted(peer, true) => with_peer("seen-counted-yes", peer),
+        TraceEvent::Counted(peer, false) => with_peer("seen-counted-no", peer),
+        TraceEvent::Appended(last) => with_index("seen-appended", format_position(*last)),
+        TraceEvent::ConflictsDeleted(from) => {
+            with_index("fact-conflicts-deleted", from.to_string())
+        }
+        TraceEvent::Durable(to) => with_index("fact-durable", to.to_string()),
+        TraceEvent::Committed(to) => with_index("seen-committed", to.to_string()),
+        TraceEvent::Applied(to) => with_index("fact-applied", to.to_string()),
+        TraceEvent::Flushed(to) => with_index("fact-flushed", to.to_string()),
+        TraceEvent::Progressed(peer, matched, next) => with_peer("fact-progressed", peer)
             .with("match", matched.to_string())
             .with("next", next.to_string()),
-        Seen::Membership(voters, is_joint) => {
+        TraceEvent::Membership(voters, is_joint) => {
             let key = if *is_joint {
                 "seen-membership-joint"
             } else {
@@ -157,31 +161,35 @@ pub fn step(seen: &Seen, region: &Region) -> Message {
             };
             Message::new(key).with("voters", Arg::Count(u64::from(*voters)))
         }
-        Seen::SnapshotMade(peer, last) => {
-            about("fact-snapshot-sent", peer).with("index", position(*last))
+        TraceEvent::SnapshotMade(peer, last) => {
+            with_peer("fact-snapshot-sent", peer).with("index", format_position(*last))
         }
-        Seen::SnapshotRestored(last) => upto("fact-snapshot-restored", position(*last)),
-        Seen::Compacted(to) => upto("fact-compacted", position(*to)),
-        Seen::TransferStarted(peer) => about("fact-transfer-started", peer),
-        Seen::TransferEnded(peer) => about("seen-transfer-ended", peer),
-        Seen::ReadAsked(peer, _) => about("seen-read-asked", peer),
-        Seen::ReadConfirmed(peer, _, index) => {
-            about("seen-read-confirmed", peer).with("index", index.to_string())
+        TraceEvent::SnapshotRestored(last) => {
+            with_index("fact-snapshot-restored", format_position(*last))
         }
-        Seen::Disk(term, vote, last) => {
-            let term = term.map(|term| facts::in_term(Message::new("seen-disk-term"), term));
-            let vote = vote.as_ref().map(|peer| about("seen-disk-vote", peer));
-            let last = last.map(|last| upto("seen-disk-log", last.to_string()));
+        TraceEvent::Compacted(to) => with_index("fact-compacted", format_position(*to)),
+        TraceEvent::TransferStarted(peer) => with_peer("fact-transfer-started", peer),
+        TraceEvent::TransferEnded(peer) => with_peer("seen-transfer-ended", peer),
+        TraceEvent::ReadAsked(peer, _) => with_peer("seen-read-asked", peer),
+        TraceEvent::ReadConfirmed(peer, _, index) => {
+            with_peer("seen-read-confirmed", peer).with("index", index.to_string())
+        }
+        TraceEvent::Disk(term, vote, last) => {
+            let term = term.map(|term| facts::with_term(Message::new("seen-disk-term"), term));
+            let vote = vote.as_ref().map(|peer| with_peer("seen-disk-vote", peer));
+            let last = last.map(|last| with_index("seen-disk-log", last.to_string()));
             let parts = [term, vote, last].into_iter().flatten();
             Message::new("seen-disk").with("what", Arg::join("list-comma", parts))
         }
-        Seen::Sent(kind, to, term, index) => facts::in_term(about("seen-sent", to), *term)
-            .with("kind", Message::new(variants::message_key(*kind)))
-            .with("index", index.to_string()),
+        TraceEvent::Sent(kind, to, term, index) => {
+            facts::with_term(with_peer("seen-sent", to), *term)
+                .with("kind", Message::new(variants::message_key(*kind)))
+                .with("index", index.to_string())
+        }
     }
 }
 
-fn position(at: LogPosition) -> String {
+fn format_position(at: LogPosition) -> String {
     format!("{} ({})", at.index, at.term)
 }
 
@@ -219,11 +227,15 @@ mod tests {
 
     #[test]
     fn violation_text_includes_stores_and_counts() {
-        let words = english();
-        let say = |invariant, index, holders, other| {
-            words.say(&happened(&violation(invariant, index), holders, other))
+        let texts = english();
+        let translate = |invariant, index, holders, other| {
+            texts.translate(&describe_violation(
+                &violation(invariant, index),
+                holders,
+                other,
+            ))
         };
-        let quorum = |holders| say(Invariant::CommittedOnQuorum, 7, holders, None);
+        let quorum = |holders| translate(Invariant::CommittedOnQuorum, 7, holders, None);
         assert_eq!(
             quorum(Some((1, 3))),
             "S2 committed entry 7, but only 1 of 3 disks has it."
@@ -235,11 +247,11 @@ mod tests {
         // A majority has the entry, so the counts would not explain the violation.
         assert_eq!(quorum(Some((2, 3))), "S2 committed entry 7 too early.");
         assert_eq!(
-            say(Invariant::ElectionSafety, 0, None, Some(StoreId::new(1))),
+            translate(Invariant::ElectionSafety, 0, None, Some(StoreId::new(1))),
             "S2 became leader in term 6, but S1 already was."
         );
         assert_eq!(
-            say(Invariant::KeysTiled, 0, None, None),
+            translate(Invariant::KeyCoverage, 0, None, None),
             "S2 violated a rule in R1."
         );
     }
@@ -247,12 +259,19 @@ mod tests {
     #[test]
     fn every_invariant_has_text_in_both_languages() {
         for lang in [Lang::En, Lang::Zh] {
-            let words = locale(lang);
+            let texts = locale(lang);
             for invariant in Invariant::ALL {
                 for index in [0, 7] {
-                    let text = words.say(&happened(&violation(invariant, index), None, None));
-                    let is_full = text.contains("S2") && !text.contains("  ");
-                    assert!(is_full && !text.contains("entry 0"), "{invariant}: {text}");
+                    let text = texts.translate(&describe_violation(
+                        &violation(invariant, index),
+                        None,
+                        None,
+                    ));
+                    let is_complete = text.contains("S2") && !text.contains("  ");
+                    assert!(
+                        is_complete && !text.contains("entry 0"),
+                        "{invariant}: {text}"
+                    );
                 }
             }
         }
@@ -260,16 +279,19 @@ mod tests {
 
     #[test]
     fn disk_write_text_is_fully_localized() {
-        let seen = Seen::Disk(
+        let seen = TraceEvent::Disk(
             Some(Term::new(6)),
             Some(PeerId::new(12)),
             Some(LogIndex::new(7)),
         );
-        let say = |lang| locale(lang).say(&step(&seen, &frame(1).region));
+        let translate = |lang| locale(lang).translate(&describe_step(&seen, &frame(1).region));
         assert_eq!(
-            say(Lang::En),
+            translate(Lang::En),
             "wrote to its disk: term 6, vote for S2, log up to 7"
         );
-        assert_eq!(say(Lang::Zh), "写入磁盘：任期 6，投给 S2 的票，日志到 7");
+        assert_eq!(
+            translate(Lang::Zh),
+            "写入磁盘：任期 6，投给 S2 的票，日志到 7"
+        );
     }
 }

@@ -105,7 +105,7 @@ impl ClientForm {
     /// Whether `kind` supports the selected column family. Append and compare-and-set only support
     /// the default one.
     #[must_use]
-    pub fn offers(&self, kind: CommandKind) -> bool {
+    pub fn supports(&self, kind: CommandKind) -> bool {
         match kind {
             CommandKind::Append | CommandKind::CompareAndSet => self.cf == ColumnFamily::Default,
             CommandKind::Put | CommandKind::Get | CommandKind::Delete | CommandKind::Scan => true,
@@ -175,10 +175,12 @@ mod tests {
     #[test]
     fn append_and_cas_require_default_column_family() {
         let mut draft = ClientForm::default();
-        assert!(draft.offers(CommandKind::Append) && draft.offers(CommandKind::CompareAndSet));
+        assert!(draft.supports(CommandKind::Append) && draft.supports(CommandKind::CompareAndSet));
         draft.edit(Field::Family, "lock".to_owned());
-        assert!(!draft.offers(CommandKind::Append) && !draft.offers(CommandKind::CompareAndSet));
-        assert!(draft.offers(CommandKind::Put) && draft.offers(CommandKind::Scan));
+        assert!(
+            !draft.supports(CommandKind::Append) && !draft.supports(CommandKind::CompareAndSet)
+        );
+        assert!(draft.supports(CommandKind::Put) && draft.supports(CommandKind::Scan));
     }
 
     #[test]

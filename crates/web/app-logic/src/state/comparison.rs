@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use protocol::{Compared, Difference};
 use types::{
-    frame::{Frame, Life},
+    frame::{Frame, ProcessStatus},
     id::StoreId,
     raft::{LogIndex, LogPosition, Role, Term},
     time::VirtualTime,
@@ -13,11 +13,11 @@ use types::{
 use super::{Phase, State, setup::Setup};
 
 /// The stage of each run, in pixels.
-const STAGE: (f64, f64) = (360.0, 270.0);
+const STAGE_SIZE: (f64, f64) = (360.0, 270.0);
 /// The visible width of a timeline, in pixels.
-const WIDTH: f64 = 760.0;
+const TIMELINE_WIDTH: f64 = 760.0;
 /// The time span shown before and after the divergence, in microseconds.
-const AROUND_US: u64 = 500_000;
+const MARGIN_US: u64 = 500_000;
 
 /// Two runs, the one with the bug first.
 #[derive(Debug, Clone, PartialEq)]
@@ -30,7 +30,7 @@ pub struct Comparison {
 /// One of the two runs and its derived state.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ComparedRun {
-    film: Vec<Rc<Frame>>,
+    frames: Vec<Rc<Frame>>,
     /// The page state used to render this run.
     pub state: Box<State>,
 }
@@ -38,19 +38,22 @@ pub struct ComparedRun {
 impl Comparison {
     /// Shows what followed from the first difference, or the end if there is none.
     pub(crate) fn new(compared: Compared, page: &State) -> Self {
-        let Compared { films, difference } = compared;
+        let Compared { runs, difference } = compared;
         let mut comparison = Self {
-            runs: films.map(|film| ComparedRun::new(film, page)),
+            runs: runs.map(|frames| ComparedRun::new(frames, page)),
             difference,
         };
         let (begin, end) = comparison.span();
         let (shown, length) = match &comparison.difference {
-            Some(one) => (one.at.plus(AROUND_US).min(end), 2 * AROUND_US),
+            Some(first) => (first.at.plus(MARGIN_US).min(end), 2 * MARGIN_US),
             None => (end, end.since(begin)),
         };
         for run in &mut comparison.runs {
             run.state.dock.viewport.hold(shown);
-            run.state.dock.viewport.enlarge(length, WIDTH);
+            run.state
+                .dock
+                .viewport
+                .zoom_in_to_fit(length, TIMELINE_WIDTH);
         }
         comparison.show(shown);
         comparison
@@ -59,9 +62,9 @@ impl Comparison {
     /// When the runs begin and end.
     #[must_use]
     pub fn span(&self) -> (VirtualTime, VirtualTime) {
-        let film = &self.runs[0].film;
+        let frames = &self.runs[0].frames;
         let at = |frame: Option<&Rc<Frame>>| frame.map(|frame| frame.now).unwrap_or_default();
-        (at(film.first()), at(film.last()))
+        (at(frames.first()), at(frames.last()))
     }
 
     /// The time at which both runs are shown.
@@ -74,12 +77,12 @@ impl Comparison {
     /// Seeks both runs to `at`.
     pub(crate) fn show(&mut self, at: VirtualTime) {
         for run in &mut self.runs {
-            let next = run.film.partition_point(|frame| frame.now <= at);
-            run.state.frame = run.film.get(next.saturating_sub(1)).cloned();
+            let next = run.frames.partition_point(|frame| frame.now <= at);
+            run.state.frame = run.frames.get(next.saturating_sub(1)).cloned();
         }
-        let [one, other] = &self.runs;
-        let mut stores = one.state.stores();
-        stores.retain(|store| one.state_of(*store) != other.state_of(*store));
+        let [first, second] = &self.runs;
+        let mut stores = first.state.stores();
+        stores.retain(|store| first.state_of(*store) != second.state_of(*store));
         for run in &mut self.runs {
             run.state.different_stores.clone_from(&stores);
         }
@@ -88,7 +91,10 @@ impl Comparison {
 
 impl ComparedRun {
     /// The parts of a store's state that the stage shows.
-    fn state_of(&self, store: StoreId) -> Option<(&Life, Role, Term, LogPosition, LogIndex)> {
+    fn state_of(
+        &self,
+        store: StoreId,
+    ) -> Option<(&ProcessStatus, Role, Term, LogPosition, LogIndex)> {
         let store = self.state.store(store)?;
         Some((
             &store.life,
@@ -99,30 +105,30 @@ impl ComparedRun {
         ))
     }
 
-    fn new(film: Vec<Frame>, page: &State) -> Self {
+    fn new(frames: Vec<Frame>, page: &State) -> Self {
         let mut state = State::new(
             Setup::default(),
             page.appearance.theme,
             page.appearance.lang,
         );
-        (state.phase, state.window.stage, state.window.small) = (Phase::Open, STAGE, true);
-        let take = |mut frame: Frame| {
+        (state.phase, state.window.stage, state.window.small) = (Phase::Open, STAGE_SIZE, true);
+        let record = |mut frame: Frame| {
             frame.pace.running = false;
-            state.feed.take(&frame);
-            state.timeline.take(&frame);
-            state.timeline.mark(&state.feed);
+            state.feed.record(&frame);
+            state.timeline.record(&frame);
+            state.timeline.add_marks(&state.feed);
             Rc::new(frame)
         };
-        let film = film.into_iter().map(take).collect();
+        let frames = frames.into_iter().map(record).collect();
         let state = Box::new(state);
-        Self { film, state }
+        Self { frames, state }
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{commands::tests::page, state::tests::frame};
+    use crate::{commands::tests::open_page, state::tests::frame};
 
     #[test]
     fn differing_stores_are_marked_in_both_runs() {
@@ -132,10 +138,10 @@ mod tests {
             vec![frame(1_000), later]
         };
         let compared = Compared {
-            films: [replay_frames(7), replay_frames(6)],
+            runs: [replay_frames(7), replay_frames(6)],
             difference: None,
         };
-        let mut comparison = Comparison::new(compared, &page(frame(1_000)));
+        let mut comparison = Comparison::new(compared, &open_page(frame(1_000)));
         let different = |comparison: &Comparison| {
             let runs = comparison.runs.iter();
             runs.map(|run| run.state.different_stores.clone())

@@ -14,7 +14,7 @@ pub struct CourseTests {
     /// The number of files loaded so far.
     pub(crate) files: usize,
     /// Whether the files were requested.
-    pub(crate) is_asked: bool,
+    pub(crate) is_requested: bool,
     /// The open test, if any.
     pub open: Option<OpenTest>,
 }
@@ -35,7 +35,7 @@ impl OpenTest {
     #[must_use]
     pub fn failure_at(&self, step: usize) -> Option<&str> {
         let run = self.run.as_ref();
-        let run = run.filter(|run| run.begins.len() == step + 1)?;
+        let run = run.filter(|run| run.step_starts.len() == step + 1)?;
         run.failure.as_deref()
     }
 }
@@ -66,7 +66,7 @@ impl State {
     pub fn test_step(&self) -> Option<usize> {
         let run = self.shown_test()?.0.run.as_ref()?;
         let now = self.frame.as_ref()?.now;
-        let step = run.begins.iter().rposition(|begin| *begin <= now);
+        let step = run.step_starts.iter().rposition(|begin| *begin <= now);
         // The machines start before the first step.
         Some(step.unwrap_or(0))
     }
@@ -74,7 +74,10 @@ impl State {
     /// The start time of the failing step, or `None` if the shown test passed.
     pub(crate) fn failed_step(&self) -> Option<VirtualTime> {
         let run = self.shown_test()?.0.run.as_ref()?;
-        run.begins.last().copied().filter(|_| run.failure.is_some())
+        run.step_starts
+            .last()
+            .copied()
+            .filter(|_| run.failure.is_some())
     }
 
     /// Whether the panel of a lesson or of a course test is beside the stage.

@@ -12,18 +12,18 @@ pub fn px(number: f64) -> String {
 /// Rounds `number` to `digits` decimal places and omits trailing zeros.
 #[must_use]
 pub fn decimals(number: f64, digits: u32) -> String {
-    let one = 10_u64.pow(digits);
-    let all = (number.abs() * one as f64).round_ties_even() as u64;
-    let (whole, mut rest, mut digits) = (all / one, all % one, digits as usize);
-    let sign = if number < 0.0 && all > 0 { "-" } else { "" };
-    if rest == 0 {
+    let scale = 10_u64.pow(digits);
+    let scaled = (number.abs() * scale as f64).round_ties_even() as u64;
+    let (whole, mut fraction, mut digits) = (scaled / scale, scaled % scale, digits as usize);
+    let sign = if number < 0.0 && scaled > 0 { "-" } else { "" };
+    if fraction == 0 {
         return format!("{sign}{whole}");
     }
-    while rest.is_multiple_of(10) {
-        rest /= 10;
+    while fraction.is_multiple_of(10) {
+        fraction /= 10;
         digits -= 1;
     }
-    format!("{sign}{whole}.{rest:0digits$}")
+    format!("{sign}{whole}.{fraction:0digits$}")
 }
 
 #[cfg(test)]

@@ -11,7 +11,7 @@ use types::{
 use super::{
     appearance::Theme,
     files::is_file,
-    host::Budget,
+    host::RateLimiter,
     past::ScenePart,
     setup::{Setup, SetupError, closest_parameter},
 };
@@ -67,7 +67,7 @@ const PARTS: [(&str, Part); 6] = [
     ("controls", Part::Controls),
 ];
 
-const UNTIL: [(&str, UntilEvent); 6] = [
+const UNTIL_EVENTS: [(&str, UntilEvent); 6] = [
     ("leader", UntilEvent::Leader),
     ("vote", UntilEvent::Vote),
     ("commit", UntilEvent::Commit),
@@ -77,7 +77,7 @@ const UNTIL: [(&str, UntilEvent); 6] = [
 ];
 
 /// Maximum length of the title and caption, in characters.
-const TEXT_MAX: usize = 300;
+const MAX_TEXT_CHARS: usize = 300;
 
 /// Embed options parsed from the URL.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -135,55 +135,56 @@ impl Options {
 
 impl Setup {
     /// Parses an embed parameter. Returns `false` if `name` is not one.
-    pub(super) fn take_option(&mut self, name: &str, text: &str) -> bool {
-        let words = || Some(clip(text, TEXT_MAX)).filter(|text| !text.is_empty());
+    pub(super) fn parse_option(&mut self, name: &str, text: &str) -> bool {
+        let non_empty_text = || Some(clip(text, MAX_TEXT_CHARS)).filter(|text| !text.is_empty());
         match name {
             "scenario" if is_file(text) => self.options.file = Some(text.to_owned()),
             "playlist" => self.options.playlist = Some(text.to_owned()),
             // Older links have `scene`.
             "scenario" | "scene" => {
-                let read = |text: &str| SCENES.into_iter().find(|scene| *scene == text);
+                let parse = |text: &str| SCENES.into_iter().find(|scene| *scene == text);
                 let choices = "election, split-vote, minority, longest-log, figure-7, figure-8, \
                     joint, snapshot, region-split, NAME.toml";
-                self.options.scenario = self.choice(name, text, read, choices);
+                self.options.scenario = self.parse(name, text, parse, choices);
             }
             "at" => {
-                let read = |text: &str| decimal(text, 6).map(VirtualTime::new);
-                self.options.at = self.choice(name, text, read, "0.5, 12, …");
+                let parse = |text: &str| parse_decimal(text, 6).map(VirtualTime::new);
+                self.options.at = self.parse(name, text, parse, "0.5, 12, …");
             }
             "show" => {
                 let all = "stage, timeline, log, client, inspector, controls";
-                let parts = self.choice(name, text, |text| parse_names(&PARTS, text), all);
+                let parts = self.parse(name, text, |text| parse_names(&PARTS, text), all);
                 self.options.parts = parts.unwrap_or_default();
             }
             "allow" => {
-                let allowed = self.choice(name, text, Permission::read_all, permission::WORDS);
+                let allowed =
+                    self.parse(name, text, Permission::parse_list, permission::VALID_NAMES);
                 self.options.allowed = Some(allowed.unwrap_or_default());
             }
             "symptom" => self.symptom = Some(text.to_owned()),
-            "theme" => self.theme = self.choice(name, text, Theme::named, "auto, light, dark"),
+            "theme" => self.theme = self.parse(name, text, Theme::from_name, "auto, light, dark"),
             "recording" => self.options.recording = Some(text.to_owned()),
-            "title" => self.options.title = words(),
-            "caption" => self.options.caption = Some(clip(text, TEXT_MAX)),
+            "title" => self.options.title = non_empty_text(),
+            "caption" => self.options.caption = Some(clip(text, MAX_TEXT_CHARS)),
             // Do not truncate: that would change the goal.
             "goal" => self.options.goal = Some(text.to_owned()),
-            "paused" => self.options.is_paused = self.switch(name, text),
-            "speed" => self.options.speed = self.choice(name, text, permille, "0.01 to 10"),
+            "paused" => self.options.is_paused = self.parse_flag(name, text),
+            "speed" => self.options.speed = self.parse(name, text, parse_speed, "0.01 to 10"),
             "until" => {
                 let all = "leader, vote, commit, snapshot, members, split";
-                self.options.until = self.choice(name, text, until, all);
+                self.options.until = self.parse(name, text, parse_until, all);
             }
             // `embed.js` only forwards `link` if it is invalid.
             "link" => {
-                self.choice(name, text, |_| None::<()>, "https://…#run=…");
+                self.parse(name, text, |_| None::<()>, "https://…#run=…");
             }
             "region" => {
-                let read = |text: &str| text.parse().ok().map(RegionId::new);
-                self.options.region = self.choice(name, text, read, "1, 2, …");
+                let parse = |text: &str| text.parse().ok().map(RegionId::new);
+                self.options.region = self.parse(name, text, parse, "1, 2, …");
             }
             "text" => {
-                let read = |text: &str| find(&[("normal", false), ("large", true)], text);
-                let is_large = self.choice(name, text, read, "normal, large");
+                let parse = |text: &str| lookup(&[("normal", false), ("large", true)], text);
+                let is_large = self.parse(name, text, parse, "normal, large");
                 self.options.is_large = is_large == Some(true);
             }
             _ => return false,
@@ -202,16 +203,16 @@ impl Setup {
         let known = names.iter().enumerate().filter(|(nth, name)| {
             names[..*nth].contains(name) && closest_parameter(name) == Some(name.as_str())
         });
-        let twice = known.map(|(_, name)| SetupError::Twice(name.clone()));
-        self.errors.extend(twice);
+        let duplicates = known.map(|(_, name)| SetupError::Duplicate(name.clone()));
+        self.errors.extend(duplicates);
         let has_scenario = self.options.scenario.is_some() || self.options.file.is_some();
         let may_have_steps = self.lesson.is_some() || self.options.file.is_some();
-        for (is_alone, name, needed) in [
+        for (is_missing, name, needed) in [
             (self.step > 0 && !may_have_steps, "step", "lesson"),
             (self.options.at.is_some() && !has_scenario, "at", "scenario"),
         ] {
-            if is_alone {
-                self.errors.push(SetupError::Without(name, needed));
+            if is_missing {
+                self.errors.push(SetupError::Requires(name, needed));
             }
         }
         let others = ["bug", "own_raft", "playlist", "test"].into_iter();
@@ -220,34 +221,34 @@ impl Setup {
     }
 }
 
-fn find<T: Copy>(all: &[(&str, T)], name: &str) -> Option<T> {
+fn lookup<T: Copy>(all: &[(&str, T)], name: &str) -> Option<T> {
     let found = all.iter().find(|(known, _)| *known == name);
     found.map(|(_, value)| *value)
 }
 
 /// Looks up a space-separated list of names. Returns `None` if it is empty or a name is unknown.
 fn parse_names<T: Copy>(all: &[(&str, T)], names: &str) -> Option<Vec<T>> {
-    let names = names.split_whitespace().map(|name| find(all, name));
+    let names = names.split_whitespace().map(|name| lookup(all, name));
     let values: Option<Vec<T>> = names.collect();
     values.filter(|values| !values.is_empty())
 }
 
 /// The event with this name at which virtual time can pause.
-pub(super) fn until(name: &str) -> Option<Until> {
-    find(&UNTIL, name).map(UntilEvent::anywhere)
+pub(super) fn parse_until(name: &str) -> Option<Until> {
+    lookup(&UNTIL_EVENTS, name).map(UntilEvent::anywhere)
 }
 
 /// Parses a speed factor from 0.01 to 10 into thousandths.
-pub(super) fn permille(text: &str) -> Option<u32> {
-    let permille = u32::try_from(decimal(text, 3)?).ok()?;
+pub(super) fn parse_speed(text: &str) -> Option<u32> {
+    let permille = u32::try_from(parse_decimal(text, 3)?).ok()?;
     (10..=10_000).contains(&permille).then_some(permille)
 }
 
 /// Parses an unsigned decimal as a fixed-point number with `digits` places, truncating the rest.
 /// The float parser would add more code than this whole module.
-pub(super) fn decimal(text: &str, digits: usize) -> Option<u64> {
+pub(super) fn parse_decimal(text: &str, digits: usize) -> Option<u64> {
     let (whole, part) = text.split_once('.').unwrap_or((text, "0"));
-    let is_number = |text: &str| !text.is_empty() && text.bytes().all(|one| one.is_ascii_digit());
+    let is_number = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
     if !is_number(whole) || !is_number(part) || whole.len() > 9 {
         return None;
     }
@@ -259,9 +260,9 @@ pub(super) fn decimal(text: &str, digits: usize) -> Option<u64> {
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Host {
     /// Rate limiter for the host page's requests.
-    pub(crate) budget: Budget,
+    pub(crate) limiter: RateLimiter,
     /// Whether the embed is out of view, or its tab is hidden.
-    pub(crate) is_away: bool,
+    pub(crate) is_hidden: bool,
     /// The scene named in the URL, or `None` until its file has loaded.
     pub(crate) scene: Option<protocol::scene::Scene>,
     /// The live cluster's position in that scene.
@@ -271,7 +272,7 @@ pub struct Host {
     /// The event at which virtual time pauses next.
     pub(crate) awaited: Option<Until>,
     /// The last report of the cluster's state.
-    pub(crate) told: String,
+    pub(crate) last_report: String,
     /// The last step of the lesson that was reported.
     pub(crate) step: Option<usize>,
     /// Whether the cluster has reached the initial state given in the URL, so that requests and
@@ -279,7 +280,7 @@ pub struct Host {
     pub(crate) is_ready: bool,
     /// Whether the host page still has to be notified of readiness. This happens on the first
     /// frame.
-    pub(crate) owes_ready: bool,
+    pub(crate) is_ready_pending: bool,
     /// Whether the goal was reached or missed. `None` while undecided.
     pub is_reached: Option<bool>,
 }
@@ -293,17 +294,17 @@ mod tests {
         Setup::from_pairs(pairs.map(|(name, text)| ((*name).to_owned(), (*text).to_owned())))
     }
 
-    /// The names in the list that starts with `begin`.
-    fn names<'a>(text: &'a str, begin: &str) -> Vec<&'a str> {
-        let (_, rest) = text.split_once(begin).expect("it has a list");
-        let (list, _) = rest.split_once(']').expect("the list ends");
+    /// The names in the list that starts with `prefix`.
+    fn parse_list<'a>(text: &'a str, prefix: &str) -> Vec<&'a str> {
+        let (_, rest) = text.split_once(prefix).expect("list not found");
+        let (list, _) = rest.split_once(']').expect("unterminated list");
         list.split('"').skip(1).step_by(2).collect()
     }
 
     #[test]
     fn element_and_docs_list_same_parameters() {
         let element = include_str!("../../../../../www/embed.js");
-        assert_eq!(names(element, "PARAMETERS = ["), PARAMETERS);
+        assert_eq!(parse_list(element, "PARAMETERS = ["), PARAMETERS);
         let types = include_str!("../../../../../www/embed.d.ts");
         let page = include_str!("../../../../../docs/reference/embed-api.md");
         for name in PARAMETERS {
@@ -322,9 +323,9 @@ mod tests {
 
     #[test]
     fn show_parameter_selects_parts() {
-        let usual = parse(&[("embed", "1")]).options;
-        assert!(usual.shows(Part::Stage) && usual.shows(Part::Controls));
-        assert!(!usual.shows(Part::Log));
+        let defaults = parse(&[("embed", "1")]).options;
+        assert!(defaults.shows(Part::Stage) && defaults.shows(Part::Controls));
+        assert!(!defaults.shows(Part::Log));
         let chosen = parse(&[("embed", "1"), ("show", "log  timeline")]).options;
         assert_eq!(chosen.parts, [Part::Log, Part::Timeline]);
         assert!(!chosen.shows(Part::Stage));
@@ -376,13 +377,13 @@ mod tests {
 
     #[test]
     fn speed_must_be_in_range() {
-        assert_eq!(permille("0.1"), Some(100));
-        assert_eq!(permille("10"), Some(10_000));
-        assert_eq!(permille("0.0123"), Some(12));
+        assert_eq!(parse_speed("0.1"), Some(100));
+        assert_eq!(parse_speed("10"), Some(10_000));
+        assert_eq!(parse_speed("0.0123"), Some(12));
         for text in [
             "", "0", "0.001", "-1", "11", "NaN", "inf", "1e99", "fast", "1.", ".5",
         ] {
-            assert_eq!(permille(text), None, "{text}");
+            assert_eq!(parse_speed(text), None, "{text}");
         }
     }
 

@@ -38,7 +38,7 @@ pub enum CommitStatus {
     /// Committed, and this store knows it.
     Committed,
     /// Committed, but this store's commit index has not caught up.
-    CommittedUnheard,
+    CommittedElsewhere,
     /// There is no leader, and only leaders commit.
     NoLeader,
     /// The leader of a later term does not have it.
@@ -47,11 +47,11 @@ pub enum CommitStatus {
     /// such entries.
     EarlierTerm(StoreId, Term),
     /// Like `EarlierTerm`, and also not yet persisted by a quorum.
-    EarlierTermFewDisks(StoreId, Term),
+    EarlierTermNoQuorum(StoreId, Term),
     /// Too few voters have it on disk.
-    NeedsDisks,
+    AwaitingDisks,
     /// Enough voters have it on disk, but the leader has not received all their replies.
-    NeedsAnswers(StoreId),
+    AwaitingReplies(StoreId),
 }
 
 /// An entry, the voters that hold it on their disks, and why it is committed or not.
@@ -62,7 +62,7 @@ pub struct EntryExplanation {
     pub holders: usize,
     /// During joint consensus, `(holders, voters)` for the old and the new configuration.
     pub joint: Option<[(usize, usize); 2]>,
-    pub standing: CommitStatus,
+    pub status: CommitStatus,
 }
 
 impl State {
@@ -70,12 +70,12 @@ impl State {
     /// replaced.
     #[must_use]
     pub fn is_replaced(&self, store: StoreId, entry: LogPosition) -> Option<bool> {
-        let there = self.explain_entry(store, entry.index)?;
+        let current = self.explain_entry(store, entry.index)?;
         let is_committed = matches!(
-            there.standing,
-            CommitStatus::Committed | CommitStatus::CommittedUnheard
+            current.status,
+            CommitStatus::Committed | CommitStatus::CommittedElsewhere
         );
-        (there.entry.term != entry.term).then_some(is_committed)
+        (current.entry.term != entry.term).then_some(is_committed)
     }
 
     /// Explains the entry at `index` in the log of `store`. Returns `None` if it is not in the
@@ -86,51 +86,54 @@ impl State {
         let Slot::Entry(entry) = slot(store, index) else {
             return None;
         };
-        let is_committed = index <= self.holds_up_to(store);
-        let holds = |one: &StoreFrame| match slot(one, index) {
-            Slot::Entry(other) => other.term == entry.term && index <= one.durable,
+        let is_committed = index <= self.committed_prefix(store);
+        let holds = |voter: &StoreFrame| match slot(voter, index) {
+            Slot::Entry(other) => other.term == entry.term && index <= voter.durable,
             Slot::Compacted => is_committed,
             Slot::Missing => false,
         };
-        let among = |voters: &[StoreId]| {
+        let count_holders = |voters: &[StoreId]| {
             let voters = voters.iter().filter_map(|voter| self.store(*voter));
             voters.filter(|voter| holds(voter)).count()
         };
-        let holders = among(&self.voting_stores());
+        let holders = count_holders(&self.voting_stores());
         let joint = self.joint();
-        let joint = joint.map(|joint| [&joint.old, &joint.new].map(|set| (among(set), set.len())));
-        let is_enough = match joint {
-            Some(sets) => sets.iter().all(|(has, of)| is_majority(*has, *of)),
+        let joint =
+            joint.map(|joint| [&joint.old, &joint.new].map(|set| (count_holders(set), set.len())));
+        let has_quorum = match joint {
+            Some(sets) => sets
+                .iter()
+                .all(|(count, total)| is_majority(*count, *total)),
             None => holders >= self.quorum(),
         };
-        let standing = match self.leader() {
+        let status = match self.leader() {
             _ if index <= store.commit => CommitStatus::Committed,
-            _ if is_committed => CommitStatus::CommittedUnheard,
+            _ if is_committed => CommitStatus::CommittedElsewhere,
             None => CommitStatus::NoLeader,
-            Some(leader) if !has(leader, &entry) => {
+            Some(leader) if !may_contain(leader, &entry) => {
                 CommitStatus::Contradicted(leader.id, leader.term)
             }
-            Some(leader) if entry.term < leader.term && !is_enough => {
-                CommitStatus::EarlierTermFewDisks(leader.id, leader.term)
+            Some(leader) if entry.term < leader.term && !has_quorum => {
+                CommitStatus::EarlierTermNoQuorum(leader.id, leader.term)
             }
             Some(leader) if entry.term < leader.term => {
                 CommitStatus::EarlierTerm(leader.id, leader.term)
             }
-            Some(_) if !is_enough => CommitStatus::NeedsDisks,
-            Some(leader) => CommitStatus::NeedsAnswers(leader.id),
+            Some(_) if !has_quorum => CommitStatus::AwaitingDisks,
+            Some(leader) => CommitStatus::AwaitingReplies(leader.id),
         };
         Some(EntryExplanation {
             entry,
             holders,
             joint,
-            standing,
+            status,
         })
     }
 }
 
 /// Whether a log can hold exactly this entry. A frame contains only the newest entries, so an older
 /// entry counts as present.
-fn has(store: &StoreFrame, entry: &EntryBrief) -> bool {
+fn may_contain(store: &StoreFrame, entry: &EntryBrief) -> bool {
     match slot(store, entry.index) {
         Slot::Entry(other) => other.term == entry.term,
         Slot::Compacted => true,

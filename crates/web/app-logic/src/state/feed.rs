@@ -19,13 +19,13 @@ use types::{
 use super::links::Way;
 
 /// Maximum number of lines kept.
-pub const LINES: usize = 4_000;
+pub const MAX_LINES: usize = 4_000;
 /// Number of recent lines searched for a repeated event.
 const GROUP_WINDOW: usize = 12;
 /// Number of disk activity samples kept per store.
-pub const SAMPLES: usize = 11;
+pub const DISK_SAMPLES: usize = 11;
 /// Virtual microseconds between two samples.
-const SAMPLE_US: u64 = 250_000;
+const SAMPLE_INTERVAL_US: u64 = 250_000;
 
 /// One line of the list.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -53,7 +53,7 @@ pub struct Repeats {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
     /// Actions of the user.
-    Yours,
+    User,
     /// Campaigns, votes and leaders.
     Elections,
     /// Entries, commits and snapshots.
@@ -63,13 +63,13 @@ pub enum Kind {
 }
 
 impl Kind {
-    pub const ALL: [Self; 4] = [Self::Yours, Self::Elections, Self::Log, Self::Members];
+    pub const ALL: [Self; 4] = [Self::User, Self::Elections, Self::Log, Self::Members];
 
     /// The name in attributes.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
-            Self::Yours => "yours",
+            Self::User => "yours",
             Self::Elections => "elections",
             Self::Log => "log",
             Self::Members => "members",
@@ -91,12 +91,12 @@ pub struct Filter {
 impl Line {
     /// Whether the line passes `filter`.
     #[must_use]
-    pub fn fits(&self, filter: Filter) -> bool {
+    pub fn matches(&self, filter: Filter) -> bool {
         let store = match &self.what {
             What::Fact(fact) => Some(fact.store),
             What::Late(store) => Some(*store),
             // User actions can affect any store, so they always match.
-            What::Action(_) | What::Ways { .. } | What::Skipped(_) => filter.store,
+            What::Action(_) | What::Links { .. } | What::Skipped(_) => filter.store,
         };
         let is_kind = filter.kind.is_none_or(|kind| self.kind() == kind);
         is_kind && (filter.store.is_none() || store == filter.store)
@@ -105,7 +105,7 @@ impl Line {
     fn kind(&self) -> Kind {
         let What::Fact(fact) = &self.what else {
             return match self.what {
-                What::Action(_) | What::Ways { .. } => Kind::Yours,
+                What::Action(_) | What::Links { .. } => Kind::User,
                 _ => Kind::Members,
             };
         };
@@ -135,7 +135,7 @@ enum GroupKey {
 
 /// The key for grouping similar facts, or `None` if `fact` always gets its own line.
 fn group_key(fact: &FactFrame) -> Option<(StoreId, RegionId, GroupKey)> {
-    let alike = match &fact.fact.body {
+    let key = match &fact.fact.body {
         FactBody::Proposed { .. } => GroupKey::Proposed,
         FactBody::Raft(fact) => match fact {
             RaftFact::RoleChanged { role, leader, .. } if *role != Role::Leader => {
@@ -153,7 +153,7 @@ fn group_key(fact: &FactFrame) -> Option<(StoreId, RegionId, GroupKey)> {
         },
         _ => return None,
     };
-    Some((fact.store, fact.fact.region, alike))
+    Some((fact.store, fact.fact.region, key))
 }
 
 /// The content of a line.
@@ -164,11 +164,11 @@ pub enum What {
     /// An action of the user.
     Action(Action),
     /// The user blocked or unblocked links.
-    Ways {
+    Links {
         /// The links that are blocked now and were not before.
-        shut: Vec<Way>,
+        blocked: Vec<Way>,
         /// The links that are no longer blocked.
-        opened: Vec<Way>,
+        unblocked: Vec<Way>,
     },
     /// The store's worker did not respond in time, and the cluster continued without it.
     Late(StoreId),
@@ -192,48 +192,48 @@ pub struct Feed {
 
 impl Feed {
     /// Records the facts, disk activity and peers of a frame.
-    pub fn take(&mut self, frame: &Frame) {
+    pub fn record(&mut self, frame: &Frame) {
         if frame.facts_skipped > 0 {
             self.push(frame.now, What::Skipped(frame.facts_skipped));
         }
         for fact in frame.facts.iter().filter(|fact| is_listed(&fact.fact.body)) {
-            self.fact(fact);
+            self.record_fact(fact);
         }
-        self.sample(frame);
-        self.note_peers(frame);
+        self.sample_writes(frame);
+        self.record_peers(frame);
     }
 
-    fn note_peers(&mut self, frame: &Frame) {
-        let mut note = |region: &Region| {
+    fn record_peers(&mut self, frame: &Frame) {
+        let mut record = |region: &Region| {
             for peer in &region.peers {
                 if let Err(at) = self.peers.binary_search_by_key(&peer.id, |known| known.id) {
                     self.peers.insert(at, *peer);
                 }
             }
         };
-        note(&frame.region);
-        frame.regions.iter().for_each(|one| note(&one.region));
+        record(&frame.region);
+        frame.regions.iter().for_each(|entry| record(&entry.region));
         // A region can change twice between two frames.
         for fact in &frame.facts {
             if let FactBody::Started { region, .. } | FactBody::RegionChanged { region, .. } =
                 &fact.fact.body
             {
-                note(region);
+                record(region);
             }
         }
     }
 
     /// Adds an action of the user. `blocked` are the links that were blocked then.
-    pub fn action(&mut self, at: VirtualTime, action: &Action, blocked: &[Way]) {
+    pub fn record_action(&mut self, at: VirtualTime, action: &Action, blocked: &[Way]) {
         let only_in = |these: &[Way], others: &[Way]| {
             let new = these.iter().filter(|way| !others.contains(way));
             new.copied().collect()
         };
         let what = match action {
             Action::Submit { .. } => return,
-            Action::Block { ways } => What::Ways {
-                shut: only_in(ways, blocked),
-                opened: only_in(blocked, ways),
+            Action::Block { ways } => What::Links {
+                blocked: only_in(ways, blocked),
+                unblocked: only_in(blocked, ways),
             },
             action => What::Action(action.clone()),
         };
@@ -241,7 +241,7 @@ impl Feed {
     }
 
     /// Records that a store has been late since `at`.
-    pub fn was_late(&mut self, at: VirtualTime, store: StoreId) {
+    pub fn record_late(&mut self, at: VirtualTime, store: StoreId) {
         self.push(at, What::Late(store));
     }
 
@@ -254,14 +254,14 @@ impl Feed {
     }
 
     /// Adds a fact to the line of the same event, or in a new line.
-    fn fact(&mut self, fact: &FactFrame) {
+    fn record_fact(&mut self, fact: &FactFrame) {
         let new = group_key(fact);
         for line in self.lines.iter_mut().take(GROUP_WINDOW) {
             let before = match &mut line.what {
                 What::Fact(before) => before,
                 // These lines only mean that this computer is busy.
                 What::Late(_) | What::Skipped(_) => continue,
-                What::Action(_) | What::Ways { .. } => break,
+                What::Action(_) | What::Links { .. } => break,
             };
             let old = group_key(before);
             if new.is_none() || old.is_none() {
@@ -287,13 +287,13 @@ impl Feed {
             what,
             repeats: None,
         });
-        self.lines.truncate(LINES);
+        self.lines.truncate(MAX_LINES);
     }
 
-    fn sample(&mut self, frame: &Frame) {
+    fn sample_writes(&mut self, frame: &Frame) {
         let due = self
             .sampled
-            .is_none_or(|last| frame.now < last || frame.now.since(last) >= SAMPLE_US);
+            .is_none_or(|last| frame.now < last || frame.now.since(last) >= SAMPLE_INTERVAL_US);
         if !due {
             return;
         }
@@ -301,7 +301,7 @@ impl Feed {
         for store in &frame.stores {
             let samples = self.writes.entry(store.id).or_default();
             samples.push_back(store.writes_per_second);
-            while samples.len() > SAMPLES {
+            while samples.len() > DISK_SAMPLES {
                 samples.pop_front();
             }
         }
@@ -360,7 +360,7 @@ mod tests {
         state::tests::frame,
     };
 
-    fn role(store: u64, term: u64, role: Role) -> FactFrame {
+    fn role_fact(store: u64, term: u64, role: Role) -> FactFrame {
         let body = FactBody::Raft(RaftFact::RoleChanged {
             role,
             leader: None,
@@ -385,24 +385,27 @@ mod tests {
         for term in 14..=204 {
             let mut frame = frame(term);
             frame.facts = vec![
-                role(5, term, Role::Candidate),
-                role(4, term, Role::Follower),
+                role_fact(5, term, Role::Candidate),
+                role_fact(4, term, Role::Follower),
             ];
-            feed.take(&frame);
+            feed.record(&frame);
         }
         let counts = |feed: &Feed| -> Vec<u64> {
             let counts = feed.lines.iter().map(|line| line.repeats.as_ref());
             counts
-                .map(|repeats| repeats.map_or(1, |one| one.count))
+                .map(|repeats| repeats.map_or(1, |entry| entry.count))
                 .collect()
         };
         assert_eq!(counts(&feed), [191, 191]);
-        let first = feed.lines[1].repeats.as_ref().map(|one| one.first.at);
+        let first = feed.lines[1].repeats.as_ref().map(|entry| entry.first.at);
         assert_eq!(first, Some(VirtualTime::new(14)));
         // A new leader starts a new group of repeated events.
         let mut next = frame(205);
-        next.facts = vec![role(5, 205, Role::Leader), role(5, 206, Role::Candidate)];
-        feed.take(&next);
+        next.facts = vec![
+            role_fact(5, 205, Role::Leader),
+            role_fact(5, 206, Role::Candidate),
+        ];
+        feed.record(&next);
         assert_eq!(counts(&feed), [1, 1, 191, 191]);
     }
 
@@ -410,31 +413,34 @@ mod tests {
     fn store_filter_keeps_user_actions() {
         let mut feed = Feed::default();
         let mut frame = frame(1);
-        frame.facts = vec![role(4, 1, Role::Leader), role(5, 1, Role::Leader)];
-        feed.take(&frame);
-        feed.action(VirtualTime::new(2), &Action::Heal, &[]);
+        frame.facts = vec![role_fact(4, 1, Role::Leader), role_fact(5, 1, Role::Leader)];
+        feed.record(&frame);
+        feed.record_action(VirtualTime::new(2), &Action::Heal, &[]);
         let count = |store, kind| {
             let filter = Filter {
                 store,
                 kind,
                 older: 0,
             };
-            feed.lines.iter().filter(|line| line.fits(filter)).count()
+            feed.lines
+                .iter()
+                .filter(|line| line.matches(filter))
+                .count()
         };
         assert_eq!(count(None, None), 3);
         assert_eq!(count(Some(StoreId::new(5)), None), 2);
-        assert_eq!(count(None, Some(Kind::Yours)), 1);
+        assert_eq!(count(None, Some(Kind::User)), 1);
         assert_eq!(count(None, Some(Kind::Log)), 0);
     }
 
     #[test]
     fn line_names_removed_store_and_both_majorities() {
         let (mut feed, mut frame) = (Feed::default(), frame(1));
-        feed.take(&frame);
+        feed.record(&frame);
         let removed = frame.region.peers.remove(1);
         frame.regions.clear();
-        feed.take(&frame);
-        let mut fact = role(1, 7, Role::Candidate);
+        feed.record(&frame);
+        let mut fact = role_fact(1, 7, Role::Candidate);
         fact.fact.body = FactBody::Raft(RaftFact::VoteCounted {
             voter: removed.id,
             granted: true,
@@ -448,7 +454,7 @@ mod tests {
             pre_vote: false,
         });
         assert_eq!(
-            english().say(&facts::sentence(&fact, &frame, &feed.peers)),
+            english().translate(&facts::describe(&fact, &frame, &feed.peers)),
             "got a vote from S2: it has 2 of 3 old voters and 0 of 4 new voters"
         );
     }
@@ -459,8 +465,8 @@ mod tests {
         let before = [way(1, 2), way(3, 2)];
         let mut feed = Feed::default();
         let ways = vec![way(1, 2), way(0, 1)];
-        feed.action(VirtualTime::new(1), &Action::Block { ways }, &before);
-        let (shut, opened) = (vec![way(0, 1)], vec![way(3, 2)]);
-        assert_eq!(feed.lines[0].what, What::Ways { shut, opened });
+        feed.record_action(VirtualTime::new(1), &Action::Block { ways }, &before);
+        let (blocked, unblocked) = (vec![way(0, 1)], vec![way(3, 2)]);
+        assert_eq!(feed.lines[0].what, What::Links { blocked, unblocked });
     }
 }

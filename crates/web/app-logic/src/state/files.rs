@@ -7,19 +7,19 @@ use protocol::scene::ScenarioFile;
 use super::{
     State,
     embed::Options,
-    setup::{Setup, cluster_named, usual},
+    setup::{Setup, cluster_named, default_settings},
 };
 
 /// Placeholder URL for the file that the user last dropped or selected.
 pub const OWN_FILE: &str = "own";
 /// The cluster in which a page shows an exercise.
-const EXERCISE: &str = "exercise";
+const EXERCISE_CLUSTER: &str = "exercise";
 
 /// The files that the page has read.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Files {
     /// Whether the files named in the URL have been requested.
-    pub(crate) has_asked: bool,
+    pub(crate) is_requested: bool,
     /// The number of pending downloads.
     pub(crate) awaited: usize,
     /// The file that the live cluster began with.
@@ -67,7 +67,7 @@ impl Setup {
     /// recording and the cluster is unchanged.
     #[must_use]
     pub fn is_scenario_live(&self) -> bool {
-        self.embed || self.named.as_str() == EXERCISE
+        self.embed || self.named.as_str() == EXERCISE_CLUSTER
     }
 
     /// The URL that opens the exercise in `file`.
@@ -77,15 +77,15 @@ impl Setup {
             simulated: Some(true),
             ..self.clone()
         };
-        let cluster = cluster_named(EXERCISE).unwrap_or_else(|_| self.named.clone());
+        let cluster = cluster_named(EXERCISE_CLUSTER).unwrap_or_else(|_| self.named.clone());
         let goal = parameter("goal", self.options.goal.as_deref());
-        setup.url(&cluster, usual()) + &parameter("scenario", Some(file)) + &goal
+        setup.url(&cluster, default_settings()) + &parameter("scenario", Some(file)) + &goal
     }
 
     /// This setup without its exercise options.
     #[must_use]
     pub fn without_exercise(&self) -> Self {
-        match self.named.as_str() == EXERCISE {
+        match self.named.as_str() == EXERCISE_CLUSTER {
             true => Self {
                 simulated: None,
                 options: Options::default(),

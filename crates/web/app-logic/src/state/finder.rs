@@ -27,7 +27,7 @@ pub struct Finder {
     /// The title and the steps of the demonstration that begins as soon as there is a leader.
     pub waiting: Option<(String, Demo)>,
     /// The sequence number of the latest query.
-    pub(crate) asked: u32,
+    pub(crate) query_number: u32,
 }
 
 /// An injected bug and the steps that show it.
@@ -112,7 +112,7 @@ impl Finder {
     #[must_use]
     pub fn is_waiting(&self) -> bool {
         let answered = self.answer.as_ref().map(|answer| answer.number);
-        self.failure.is_none() && answered != Some(self.asked)
+        self.failure.is_none() && answered != Some(self.query_number)
     }
 }
 

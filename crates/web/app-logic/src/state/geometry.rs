@@ -26,7 +26,7 @@ impl Point {
 
     /// Linear interpolation: the point at fraction `share` of the way to `other`.
     #[must_use]
-    pub fn towards(self, other: Self, share: f64) -> Self {
+    pub fn lerp(self, other: Self, share: f64) -> Self {
         Self::new(
             self.x + (other.x - self.x) * share,
             self.y + (other.y - self.y) * share,
@@ -111,19 +111,19 @@ pub const LANE: f64 = 8.0;
 /// With more stores than this, store cards show less.
 pub const COMPACT_ABOVE: usize = 5;
 /// Maximum number of stores that an island lays out in a single arc.
-const ARC: usize = 4;
-const PARTITION: f64 = 14.0;
+const MAX_ARC_STORES: usize = 4;
+const PARTITION_WIDTH: f64 = 14.0;
 const ISLAND_MARGIN: f64 = 14.0;
 /// The space for the widest store card beside its dial, in pixels.
-const CARD: f64 = 184.0;
-/// The maximum width of a store card that has more space than [`CARD`], in pixels.
-const WIDE_CARD: f64 = 300.0;
+const CARD_WIDTH: f64 = 184.0;
+/// The maximum width of a store card that has more space than [`CARD_WIDTH`], in pixels.
+const MAX_CARD_WIDTH: f64 = 300.0;
 /// The width of the toolbar in the upper right corner with its margins, in pixels.
-const TOOLS: f64 = 160.0;
+const TOOLBAR_WIDTH: f64 = 160.0;
 /// The typical width of a store card, used to center stores and cards in an island.
-const USUAL_CARD: f64 = 150.0;
+const TYPICAL_CARD: f64 = 150.0;
 /// The height of a store's name below its dial, in pixels.
-const NAME: f64 = 30.0;
+const NAME_HEIGHT: f64 = 30.0;
 /// The width of a store's name with its role, in pixels.
 const NAME_WIDTH: f64 = 120.0;
 
@@ -132,10 +132,10 @@ impl Geometry {
     /// partition.
     #[must_use]
     pub fn new(room: Room, stores: &[StoreId], cut: &[Vec<StoreId>]) -> Self {
-        let torn = cut.len() > 1;
-        let (top, bottom) = margins(room, torn);
+        let partitioned = cut.len() > 1;
+        let (top, bottom) = margins(room, partitioned);
         let dial = dial_scale(room, stores.len(), top, bottom);
-        let (center, radius) = orbit(room, stores.len(), dial, top, bottom);
+        let (center, radius) = ring_bounds(room, stores.len(), dial, top, bottom);
         let mut geometry = Self {
             room,
             dial,
@@ -145,10 +145,10 @@ impl Geometry {
             islands: Vec::new(),
             partitions: Vec::new(),
         };
-        if torn {
-            geometry.tear(stores, cut, top, bottom);
+        if partitioned {
+            geometry.layout_islands(stores, cut, top, bottom);
         } else {
-            geometry.places = ring(room, center, radius, stores);
+            geometry.places = place_on_ring(room, center, radius, stores);
         }
         small_sort::sort_by_key(&mut geometry.places, |place| place.store);
         geometry
@@ -177,11 +177,11 @@ impl Geometry {
         let gap = 60.0 * self.dial + 6.0;
         let width = match place.side {
             Side::Left => place.at.x - gap - left,
-            Side::TopRight if self.room.has_tools => right - TOOLS - gap - place.at.x,
+            Side::TopRight if self.room.has_tools => right - TOOLBAR_WIDTH - gap - place.at.x,
             Side::Right | Side::TopRight => right - gap - place.at.x,
-            Side::Below => CARD,
+            Side::Below => CARD_WIDTH,
         };
-        width.clamp(NAME_WIDTH, WIDE_CARD)
+        width.clamp(NAME_WIDTH, MAX_CARD_WIDTH)
     }
 
     /// Whether a link passes above a store's card, to a store that is higher and farther out. The
@@ -205,16 +205,16 @@ impl Geometry {
     pub fn sides(&self, from: Point, to: Point) -> (Vec<StoreId>, Vec<StoreId>) {
         let side =
             |at: Point| (to.x - from.x) * (at.y - from.y) - (to.y - from.y) * (at.x - from.x);
-        let (one, other): (Vec<&Place>, Vec<&Place>) =
+        let (left, right): (Vec<&Place>, Vec<&Place>) =
             self.places.iter().partition(|place| side(place.at) < 0.0);
         let ids = |places: Vec<&Place>| places.into_iter().map(|place| place.store).collect();
-        (ids(one), ids(other))
+        (ids(left), ids(right))
     }
 
     /// The ends of a message's path from one store to another: outside both dials, on the sender's
     /// lane.
     #[must_use]
-    pub fn way(&self, from: StoreId, to: StoreId, lane: f64) -> Option<(Point, Point)> {
+    pub fn link_ends(&self, from: StoreId, to: StoreId, lane: f64) -> Option<(Point, Point)> {
         let (a, b) = (self.place(from)?.at, self.place(to)?.at);
         let length = a.distance(b).max(1.0);
         let unit = Point::new((b.x - a.x) / length, (b.y - a.y) / length);
@@ -228,7 +228,7 @@ impl Geometry {
     /// crosses none.
     #[must_use]
     pub fn partition_share(&self, a: Point, b: Point) -> Option<f64> {
-        let edge = PARTITION / 2.0 + 24.0;
+        let edge = PARTITION_WIDTH / 2.0 + 24.0;
         self.partitions
             .iter()
             .filter(|partition| (a.x - **partition) * (b.x - **partition) < 0.0)
@@ -239,8 +239,8 @@ impl Geometry {
             .min_by(f64::total_cmp)
     }
 
-    fn tear(&mut self, stores: &[StoreId], cut: &[Vec<StoreId>], top: f64, bottom: f64) {
-        let place = |store: &StoreId| stores.iter().position(|one| one == store);
+    fn layout_islands(&mut self, stores: &[StoreId], cut: &[Vec<StoreId>], top: f64, bottom: f64) {
+        let place = |store: &StoreId| stores.iter().position(|id| id == store);
         let mut groups: Vec<Vec<StoreId>> = cut.to_vec();
         for group in &mut groups {
             small_sort::sort_by_key(group, place);
@@ -248,7 +248,7 @@ impl Geometry {
         small_sort::sort_by_key(&mut groups, |group| {
             (group.len(), group.first().and_then(place))
         });
-        let gap = PARTITION + 2.0 * 11.0;
+        let gap = PARTITION_WIDTH + 2.0 * 11.0;
         let count = groups.len() as f64;
         // Before the first layout of the page, the stage has no space.
         let free = (self.room.width - 2.0 * ISLAND_MARGIN - gap * (count - 1.0)).max(0.0);
@@ -258,18 +258,18 @@ impl Geometry {
         let small = self.room.small;
         let tall = |group: &Vec<StoreId>| match group.len() {
             stores if is_arc(self.room, stores) => stores as f64 * 116.0,
-            stores => outer(stores) as f64 * if small { 160.0 } else { 128.0 },
+            stores => outer_count(stores) as f64 * if small { 160.0 } else { 128.0 },
         };
         let by_edge = height / groups.iter().map(tall).fold(1.0, f64::max);
         // In the inner columns each dial has its name below it.
         let in_columns = groups
             .iter()
             .filter(|group| !is_arc(self.room, group.len()));
-        let inner = in_columns.map(|group| group.len() - outer(group.len()));
+        let inner = in_columns.map(|group| group.len() - outer_count(group.len()));
         let inner = inner.max().unwrap_or(0).max(1) as f64;
-        let by_partition = (height - 40.0 - inner * NAME) / (inner * 108.0);
+        let by_partition = (height - 40.0 - inner * NAME_HEIGHT) / (inner * 108.0);
         // On a small stage the outer column has names between its dials, too.
-        let gaps = groups.iter().map(|group| outer(group.len())).max();
+        let gaps = groups.iter().map(|group| outer_count(group.len())).max();
         let gaps = gaps.unwrap_or(0).saturating_sub(1) as f64;
         if small {
             let by_names = (height - 102.0 - 20.0 * gaps) / (108.0 + 96.0 * gaps);
@@ -277,9 +277,9 @@ impl Geometry {
         }
         self.dial = self.dial.min(by_edge).min(by_partition).max(0.4);
         // Each island has space for a dial and its card, if there is enough.
-        let least = match small {
+        let min_width = match small {
             true => 0.0,
-            false => (CARD + 2.5 * 58.0 * self.dial).min(free / count),
+            false => (CARD_WIDTH + 2.5 * 58.0 * self.dial).min(free / count),
         };
         let mut x = ISLAND_MARGIN;
         for (at, group) in groups.iter().enumerate() {
@@ -287,7 +287,7 @@ impl Geometry {
                 stores: group.clone(),
                 x,
                 y: top,
-                width: least + (free - least * count) * weight(group) / total,
+                width: min_width + (free - min_width * count) * weight(group) / total,
                 height,
             };
             x += island.width;
@@ -300,11 +300,11 @@ impl Geometry {
         // The dials of an arc are beside each other, too.
         let arcs = self.islands.iter();
         let arcs = arcs.filter(|island| is_arc(self.room, island.stores.len()));
-        let by_width =
-            arcs.map(|island| (island.width - USUAL_CARD) / (116.0 + bulge(island.stores.len())));
+        let by_width = arcs
+            .map(|island| (island.width - TYPICAL_CARD) / (116.0 + arc_bulge(island.stores.len())));
         self.dial = by_width.fold(self.dial, f64::min).max(0.4);
         for (at, island) in self.islands.iter().enumerate() {
-            let places = on_island(self.room, self.dial, island, at == 0);
+            let places = place_on_island(self.room, self.dial, island, at == 0);
             self.places.extend(places);
         }
     }
@@ -324,7 +324,7 @@ fn margins(room: Room, cut: bool) -> (f64, f64) {
 }
 
 fn dial_scale(room: Room, stores: usize, top: f64, bottom: f64) -> f64 {
-    let crowd: f64 = match stores {
+    let max_scale: f64 = match stores {
         0..=5 => 1.12,
         6 | 7 => 0.86,
         _ => 0.78,
@@ -333,17 +333,17 @@ fn dial_scale(room: Room, stores: usize, top: f64, bottom: f64) -> f64 {
     let has_names = room.small && stores > COMPACT_ABOVE;
     let height = (room.height - top - bottom) / if has_names { 520.0 } else { 440.0 };
     let width = room.width / if room.small { 540.0 } else { 860.0 };
-    crowd.min(height.min(width) * 1.12).max(0.46)
+    max_scale.min(height.min(width) * 1.12).max(0.46)
 }
 
 /// The center and semi-axes of the ring, sized to fill the room. With an odd number of stores, the
 /// lowest ones sit above the bottom of the ellipse.
-fn orbit(room: Room, stores: usize, dial: f64, top: f64, bottom: f64) -> (Point, Point) {
+fn ring_bounds(room: Room, stores: usize, dial: f64, top: f64, bottom: f64) -> (Point, Point) {
     let count = stores.max(1) as f64;
     let reach = 54.0 * dial;
     // The name below a small dial is wider than the dial.
     let name = (48.0 - reach).max(10.0);
-    let card = if room.small { name } else { CARD };
+    let card = if room.small { name } else { CARD_WIDTH };
     let below = if room.small { 20.0 } else { 0.0 };
     let angles = || (0..stores).map(|at| TAU * (at as f64 / count - 0.25));
     let lowest = angles().map(angle::sin).fold(0.2, f64::max);
@@ -359,7 +359,7 @@ fn orbit(room: Room, stores: usize, dial: f64, top: f64, bottom: f64) -> (Point,
     (center, radius)
 }
 
-fn ring(room: Room, center: Point, radius: Point, stores: &[StoreId]) -> Vec<Place> {
+fn place_on_ring(room: Room, center: Point, radius: Point, stores: &[StoreId]) -> Vec<Place> {
     let count = stores.len().max(1) as f64;
     let place = |(at, store): (usize, &StoreId)| {
         let angle = TAU * (at as f64 / count - 0.25);
@@ -382,7 +382,7 @@ fn ring(room: Room, center: Point, radius: Point, stores: &[StoreId]) -> Vec<Pla
 }
 
 /// How many stores of an island are in its outer column.
-const fn outer(stores: usize) -> usize {
+const fn outer_count(stores: usize) -> usize {
     match stores {
         0..=2 => stores,
         _ => stores.div_ceil(2),
@@ -391,11 +391,11 @@ const fn outer(stores: usize) -> usize {
 
 /// Whether this many stores of an island form one arc.
 const fn is_arc(room: Room, stores: usize) -> bool {
-    !room.small && stores <= ARC
+    !room.small && stores <= MAX_ARC_STORES
 }
 
 /// How far an arc of this many stores bulges, in pixels at the full size of the dials.
-const fn bulge(stores: usize) -> f64 {
+const fn arc_bulge(stores: usize) -> f64 {
     match stores {
         0..=2 => 0.0,
         3 => 75.0,
@@ -405,17 +405,17 @@ const fn bulge(stores: usize) -> f64 {
 
 /// One arc that bulges towards the edge of the stage. The store cards are outside it, where no link
 /// runs.
-fn arc(dial: f64, island: &Island, first: bool) -> Vec<Place> {
+fn place_on_arc(dial: f64, island: &Island, first: bool) -> Vec<Place> {
     let reach = 58.0 * dial;
     let count = island.stores.len();
-    let bulge = bulge(count) * dial;
-    let spare = (island.width - USUAL_CARD - 2.0 * reach - bulge).max(0.0);
+    let bulge = arc_bulge(count) * dial;
+    let spare = (island.width - TYPICAL_CARD - 2.0 * reach - bulge).max(0.0);
     let side = if first { Side::Left } else { Side::Right };
     let middle = (count as f64 - 1.0) / 2.0;
-    let mut places = column(island, dial, (0.0, 0.0), side, &island.stores);
+    let mut places = place_in_column(island, dial, (0.0, 0.0), side, &island.stores);
     for (at, place) in places.iter_mut().enumerate() {
         let share = (at as f64 - middle) / middle.max(1.0);
-        let inset = USUAL_CARD + reach + spare / 2.0 + bulge * share * share;
+        let inset = TYPICAL_CARD + reach + spare / 2.0 + bulge * share * share;
         place.at.x = match first {
             true => island.x + inset,
             false => island.x + island.width - inset,
@@ -426,18 +426,18 @@ fn arc(dial: f64, island: &Island, first: bool) -> Vec<Place> {
 
 /// Two columns. The outer one has store cards at the edge of the stage. The inner one, near the
 /// partition line, has them below the dials.
-fn on_island(room: Room, dial: f64, island: &Island, first: bool) -> Vec<Place> {
+fn place_on_island(room: Room, dial: f64, island: &Island, first: bool) -> Vec<Place> {
     let reach = 58.0 * dial;
     let count = island.stores.len();
-    let narrow = room.small || island.width < CARD + 2.4 * reach;
+    let narrow = room.small || island.width < CARD_WIDTH + 2.4 * reach;
     if is_arc(room, count) && !narrow {
-        return arc(dial, island, first);
+        return place_on_arc(dial, island, first);
     }
-    let two = count > outer(count) && island.width > 3.6 * reach;
+    let two_columns = count > outer_count(count) && island.width > 3.6 * reach;
     let (outer_side, edge) = match (narrow, first) {
-        (true, _) => (Side::Below, reach + if two { 8.0 } else { 0.0 }),
-        (false, true) => (Side::Left, CARD + reach),
-        (false, false) => (Side::Right, CARD + reach),
+        (true, _) => (Side::Below, reach + if two_columns { 8.0 } else { 0.0 }),
+        (false, true) => (Side::Left, CARD_WIDTH + reach),
+        (false, false) => (Side::Right, CARD_WIDTH + reach),
     };
     let from_edge = |inset: f64| {
         if first {
@@ -447,25 +447,25 @@ fn on_island(room: Room, dial: f64, island: &Island, first: bool) -> Vec<Place> 
         }
     };
     let middle = island.x + island.width / 2.0;
-    let outer_x = match (two, narrow) {
+    let outer_x = match (two_columns, narrow) {
         (true, _) => from_edge(edge),
         (false, true) => middle,
         (false, false) => from_edge(edge.max(island.width * 0.62)),
     };
     let inner_x = from_edge(island.width - reach - if room.small { 2.0 } else { 34.0 });
     // On a small stage both columns have names below their dials, which must not overlap.
-    let is_close = two && (inner_x - outer_x).abs() < NAME_WIDTH;
+    let is_close = two_columns && (inner_x - outer_x).abs() < NAME_WIDTH;
     let shift = if room.small && is_close { 20.0 } else { 0.0 };
     let (mut at_edge, mut at_partition) = (Vec::new(), Vec::new());
     for (at, store) in island.stores.iter().enumerate() {
-        if two && at % 2 == 1 {
+        if two_columns && at % 2 == 1 {
             at_partition.push(*store);
         } else {
             at_edge.push(*store);
         }
     }
-    let mut places = column(island, dial, (outer_x, -shift), outer_side, &at_edge);
-    places.extend(column(
+    let mut places = place_in_column(island, dial, (outer_x, -shift), outer_side, &at_edge);
+    places.extend(place_in_column(
         island,
         dial,
         (inner_x, shift),
@@ -475,7 +475,7 @@ fn on_island(room: Room, dial: f64, island: &Island, first: bool) -> Vec<Place> 
     places
 }
 
-fn column(
+fn place_in_column(
     island: &Island,
     dial: f64,
     (x, shift): (f64, f64),
@@ -503,11 +503,11 @@ fn column(
 mod tests {
     use super::*;
 
-    const ROOM: Room = room(1084.0, 582.0);
+    const LARGE: Room = room(1084.0, 582.0);
     /// The stage in a window of 1440 by 900 pixels with all panels.
-    const DESK: Room = room(1084.0, 430.0);
+    const DESKTOP: Room = room(1084.0, 430.0);
     /// The stage in a laptop's window.
-    const LOW: Room = room(1084.0, 357.0);
+    const LAPTOP: Room = room(1084.0, 357.0);
     /// The stage in an embed of 720 by 420 pixels.
     const EMBED: Room = room(720.0, 332.0);
     const SMALL_EMBED: Room = room(480.0, 232.0);
@@ -529,7 +529,7 @@ mod tests {
 
     #[test]
     fn dials_fit_stage_without_overlap() {
-        for room in [ROOM, LOW, PHONE] {
+        for room in [LARGE, LAPTOP, PHONE] {
             for count in 3..=9 {
                 let geometry = Geometry::new(room, &stores(count), &[]);
                 let reach = 48.0 * geometry.dial;
@@ -538,7 +538,7 @@ mod tests {
                     assert!(a.at.y - reach >= 0.0 && a.at.y + reach <= room.height);
                     for b in &geometry.places {
                         let apart = a.store == b.store || a.at.distance(b.at) > 1.7 * reach;
-                        assert!(apart, "{count} stores: {} and {} touch", a.store, b.store);
+                        assert!(apart, "{count} stores: {} overlaps {}", a.store, b.store);
                     }
                 }
             }
@@ -547,18 +547,18 @@ mod tests {
 
     #[test]
     fn dials_do_not_overlap_in_two_way_partition() {
-        for room in [ROOM, LOW, PHONE] {
+        for room in [LARGE, LAPTOP, PHONE] {
             for count in 3..=9_u64 {
-                for far in 1..count {
+                for split in 1..count {
                     let all = stores(count);
-                    let (a, b) = all.split_at(usize::try_from(far).expect("small"));
+                    let (a, b) = all.split_at(usize::try_from(split).expect("fits in usize"));
                     let geometry = Geometry::new(room, &all, &[a.to_vec(), b.to_vec()]);
                     let reach = 48.0 * geometry.dial;
                     for a in &geometry.places {
                         assert!(a.at.x - reach >= 0.0 && a.at.x + reach <= room.width);
                         for b in &geometry.places {
                             let apart = a.store == b.store || a.at.distance(b.at) > 1.6 * reach;
-                            assert!(apart, "{far} of {count}: {} and {}", a.store, b.store);
+                            assert!(apart, "{split} of {count}: {} and {}", a.store, b.store);
                         }
                     }
                 }
@@ -568,8 +568,8 @@ mod tests {
 
     #[test]
     fn dials_do_not_cover_names_near_partition() {
-        for (room, most) in [(DESK, 9), (LOW, 5), (EMBED, 5), (SMALL_EMBED, 5)] {
-            for count in 3..=most {
+        for (room, max_stores) in [(DESKTOP, 9), (LAPTOP, 5), (EMBED, 5), (SMALL_EMBED, 5)] {
+            for count in 3..=max_stores {
                 let all = stores(count);
                 let geometry = Geometry::new(room, &all, &[all[..1].to_vec(), all[1..].to_vec()]);
                 let reach = 48.0 * geometry.dial;
@@ -590,10 +590,10 @@ mod tests {
 
     #[test]
     fn island_links_avoid_cards_and_dials() {
-        for room in [ROOM, DESK, LOW] {
-            for far in 1..=4_usize {
+        for room in [LARGE, DESKTOP, LAPTOP] {
+            for split in 1..=4_usize {
                 let all = stores(5);
-                let cut = [all[..far].to_vec(), all[far..].to_vec()];
+                let cut = [all[..split].to_vec(), all[split..].to_vec()];
                 let geometry = Geometry::new(room, &all, &cut);
                 let reach = 48.0 * geometry.dial;
                 let links = cut.iter().flat_map(|island| {
@@ -603,14 +603,16 @@ mod tests {
                     pairs.filter(|(a, b)| a < b)
                 });
                 for (a, b) in links {
-                    let (from, to) = geometry.way(a, b, 0.0).expect("both stand");
+                    let (from, to) = geometry
+                        .link_ends(a, b, 0.0)
+                        .expect("both stores are placed");
                     for place in geometry
                         .places
                         .iter()
-                        .filter(|one| ![a, b].contains(&one.store))
+                        .filter(|it| ![a, b].contains(&it.store))
                     {
                         let near =
-                            |step: i32| from.towards(to, f64::from(step) / 50.0).distance(place.at);
+                            |step: i32| from.lerp(to, f64::from(step) / 50.0).distance(place.at);
                         let nearest = (0..=50).map(near).fold(f64::MAX, f64::min);
                         assert!(
                             nearest > 0.6 * reach,
@@ -619,7 +621,7 @@ mod tests {
                     }
                     for place in &geometry.places {
                         let beyond = |step: i32| {
-                            let at = from.towards(to, f64::from(step) / 50.0);
+                            let at = from.lerp(to, f64::from(step) / 50.0);
                             let out = match place.side {
                                 Side::Left => place.at.x - at.x,
                                 _ => at.x - place.at.x,
@@ -640,17 +642,19 @@ mod tests {
     fn groups_stay_on_their_side_of_partition() {
         let all = stores(5);
         let cut = vec![all[2..].to_vec(), all[..2].to_vec()];
-        let geometry = Geometry::new(ROOM, &all, &cut);
+        let geometry = Geometry::new(LARGE, &all, &cut);
         assert_eq!(geometry.partitions.len(), 1);
         let partition = geometry.partitions[0];
         for place in &geometry.places {
             assert_eq!(place.at.x < partition, place.store <= all[1]);
         }
-        let (a, b) = geometry.way(all[0], all[4], 0.0).expect("both stand");
+        let (a, b) = geometry
+            .link_ends(all[0], all[4], 0.0)
+            .expect("both stores are placed");
         let share = geometry
             .partition_share(a, b)
-            .expect("a partition between them");
-        assert!(a.towards(b, share).x < partition);
+            .expect("link crosses the partition");
+        assert!(a.lerp(b, share).x < partition);
     }
 
     #[test]
@@ -662,14 +666,15 @@ mod tests {
             has_tools: true,
         };
         let all = stores(5);
-        for far in 1..=4_usize {
-            let geometry = Geometry::new(room, &all, &[all[..far].to_vec(), all[far..].to_vec()]);
+        for split in 1..=4_usize {
+            let geometry =
+                Geometry::new(room, &all, &[all[..split].to_vec(), all[split..].to_vec()]);
             let reach = 48.0 * geometry.dial;
             for island in &geometry.islands {
                 for store in &island.stores {
-                    let x = geometry.place(*store).expect("it stands").at.x;
+                    let x = geometry.place(*store).expect("store is placed").at.x;
                     let is_inside = x - reach > island.x && x + reach < island.x + island.width;
-                    assert!(is_inside, "{far} cut off: {store} at {x} in {island:?}");
+                    assert!(is_inside, "{split} cut off: {store} at {x} in {island:?}");
                 }
             }
         }
@@ -678,7 +683,7 @@ mod tests {
     #[test]
     fn only_cards_below_a_link_move_down() {
         let moved = |count, cut: &[Vec<StoreId>]| {
-            let geometry = Geometry::new(DESK, &stores(count), cut);
+            let geometry = Geometry::new(DESKTOP, &stores(count), cut);
             let places = geometry.places.iter();
             let moved = places.filter(|place| geometry.is_below_link(**place));
             moved.map(|place| place.store.get()).collect::<Vec<_>>()
@@ -692,10 +697,10 @@ mod tests {
     #[test]
     fn healing_restores_positions() {
         let all = stores(5);
-        let whole = Geometry::new(ROOM, &all, &[]);
-        let torn = Geometry::new(ROOM, &all, &[all[..1].to_vec(), all[1..].to_vec()]);
-        assert_ne!(whole.places, torn.places);
-        assert_eq!(whole, Geometry::new(ROOM, &all, &[]));
+        let whole = Geometry::new(LARGE, &all, &[]);
+        let partitioned = Geometry::new(LARGE, &all, &[all[..1].to_vec(), all[1..].to_vec()]);
+        assert_ne!(whole.places, partitioned.places);
+        assert_eq!(whole, Geometry::new(LARGE, &all, &[]));
     }
 
     #[test]
@@ -703,19 +708,19 @@ mod tests {
         let all = stores(5);
         let mut again = all.clone();
         again[2] = StoreId::new(6);
-        for far in [0, 1, 2] {
-            let cut = |stores: &[StoreId]| match stores.split_at(far) {
+        for split in [0, 1, 2] {
+            let cut = |stores: &[StoreId]| match stores.split_at(split) {
                 ([], _) => Vec::new(),
-                (one, other) => vec![one.to_vec(), other.to_vec()],
+                (left, right) => vec![left.to_vec(), right.to_vec()],
             };
-            let before = Geometry::new(ROOM, &all, &cut(&all));
-            let after = Geometry::new(ROOM, &again, &cut(&again));
+            let before = Geometry::new(LARGE, &all, &cut(&all));
+            let after = Geometry::new(LARGE, &again, &cut(&again));
             for (old, new) in all.iter().zip(&again) {
-                let place = |geometry: &Geometry, store| geometry.place(store).map(|one| one.at);
+                let place = |geometry: &Geometry, store| geometry.place(store).map(|it| it.at);
                 assert_eq!(
                     place(&before, *old),
                     place(&after, *new),
-                    "{old}, {far} cut off"
+                    "{old}, {split} cut off"
                 );
             }
         }
@@ -723,13 +728,13 @@ mod tests {
 
     #[test]
     fn opposite_directions_use_different_lanes() {
-        let geometry = Geometry::new(ROOM, &stores(3), &[]);
+        let geometry = Geometry::new(LARGE, &stores(3), &[]);
         let (there, _) = geometry
-            .way(StoreId::new(1), StoreId::new(2), 8.0)
-            .expect("both stand");
+            .link_ends(StoreId::new(1), StoreId::new(2), 8.0)
+            .expect("both stores are placed");
         let (_, back) = geometry
-            .way(StoreId::new(2), StoreId::new(1), 8.0)
-            .expect("both stand");
+            .link_ends(StoreId::new(2), StoreId::new(1), 8.0)
+            .expect("both stores are placed");
         assert!((there.distance(back) - 16.0).abs() < 1e-6);
     }
 }

@@ -3,7 +3,7 @@
 //! A request is a string such as `raft-playground/1 7 crash S2`: the version, a request id and a
 //! command. Responses and events are JSON with the same prefix. Requests are untrusted input.
 
-use protocol::{AskId, Run};
+use protocol::{RequestId, Run};
 use types::{
     frame::{Frame, StoreFrame},
     raft::Role,
@@ -14,25 +14,25 @@ use types::{
 use super::{State, decimals::decimals, embed, is_alive};
 
 /// The prefix of every message.
-pub const MARK: &str = "raft-playground/";
+pub const PREFIX: &str = "raft-playground/";
 /// The protocol version.
 const VERSION: &str = "1";
 /// Maximum length of a command, in bytes.
-const LENGTH_MAX: usize = 1_000;
+const MAX_COMMAND_BYTES: usize = 1_000;
 /// Maximum number of requests per second.
-const COUNT_MAX: u32 = 60;
+const MAX_REQUESTS_PER_SECOND: u32 = 60;
 
 /// A request from the host page.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Request {
     /// The request id, echoed in the response.
-    pub ask: AskId,
-    pub order: Order,
+    pub id: RequestId,
+    pub command: HostCommand,
 }
 
 /// A command from the host page.
 #[derive(Debug, Clone, PartialEq)]
-pub enum Order {
+pub enum HostCommand {
     /// Changes how virtual time passes.
     Run(Run),
     /// Shows a moment of the past.
@@ -51,9 +51,9 @@ pub enum Order {
 
 /// A rejected request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Refusal {
+pub struct Rejection {
     /// The request id, if it could be parsed.
-    pub ask: Option<AskId>,
+    pub id: Option<RequestId>,
     pub reason: &'static str,
 }
 
@@ -61,79 +61,81 @@ pub struct Refusal {
 ///
 /// # Errors
 ///
-/// Returns a `Refusal` if the request is malformed, too long or has an unsupported version.
-pub fn read(message: &str) -> Option<Result<Request, Refusal>> {
-    let mut words = message.strip_prefix(MARK)?.splitn(3, ' ');
-    let version = words.next();
-    let ask = words.next().and_then(|number| number.parse().ok());
-    let order = match (version, ask, words.next()) {
-        (Some(VERSION), Some(_), Some(line)) if line.len() <= LENGTH_MAX => order(line.trim()),
+/// Returns a `Rejection` if the request is malformed, too long or has an unsupported version.
+pub fn parse_request(message: &str) -> Option<Result<Request, Rejection>> {
+    let mut parts = message.strip_prefix(PREFIX)?.splitn(3, ' ');
+    let version = parts.next();
+    let id = parts.next().and_then(|number| number.parse().ok());
+    let command = match (version, id, parts.next()) {
+        (Some(VERSION), Some(_), Some(line)) if line.len() <= MAX_COMMAND_BYTES => {
+            parse_command(line.trim())
+        }
         (Some(VERSION), Some(_), Some(_)) => Err("the request is too long"),
-        (Some(VERSION), ..) => Err("a request has a version, a number and a line"),
-        _ => Err("this embed speaks version 1"),
+        (Some(VERSION), ..) => Err("expected a version, an id and a command"),
+        _ => Err("only version 1 is supported"),
     };
-    Some(match (order, ask) {
-        (Ok(order), Some(ask)) => Ok(Request { ask, order }),
-        (result, ask) => {
+    Some(match (command, id) {
+        (Ok(command), Some(id)) => Ok(Request { id, command }),
+        (result, id) => {
             let reason = result.err().unwrap_or_default();
-            Err(Refusal { ask, reason })
+            Err(Rejection { id, reason })
         }
     })
 }
 
-fn order(line: &str) -> Result<Order, &'static str> {
+fn parse_command(line: &str) -> Result<HostCommand, &'static str> {
     let (verb, rest) = line.split_once(' ').unwrap_or((line, ""));
-    let order = match (verb, rest) {
-        ("play", "") => Order::Run(Run::Play),
-        ("pause", "") => Order::Run(Run::Pause),
-        ("step", "") => Order::Run(Run::Step),
-        ("live", "") => Order::GoLive,
-        ("back", "") => Order::InView(true),
-        ("away", "") => Order::InView(false),
-        ("state", "") => Order::State,
-        ("link", "") => Order::Link(None),
-        ("link", time) => Order::Link(Some(moment(time)?)),
-        ("go", time) => Order::Go(moment(time)?),
+    let command = match (verb, rest) {
+        ("play", "") => HostCommand::Run(Run::Play),
+        ("pause", "") => HostCommand::Run(Run::Pause),
+        ("step", "") => HostCommand::Run(Run::Step),
+        ("live", "") => HostCommand::GoLive,
+        ("back", "") => HostCommand::InView(true),
+        ("away", "") => HostCommand::InView(false),
+        ("state", "") => HostCommand::State,
+        ("link", "") => HostCommand::Link(None),
+        ("link", time) => HostCommand::Link(Some(parse_time(time)?)),
+        ("go", time) => HostCommand::Go(parse_time(time)?),
         ("speed", factor) => {
-            let speed = embed::permille(factor).ok_or("a speed is 0.01 to 10")?;
-            Order::Run(Run::Speed(speed))
+            let speed = embed::parse_speed(factor).ok_or("speed must be 0.01 to 10")?;
+            HostCommand::Run(Run::Speed(speed))
         }
         ("until", event) => {
-            let until = embed::until(event).ok_or("there is no such event to wait for")?;
-            Order::Run(Run::Until(until))
+            let until = embed::parse_until(event).ok_or("unknown event")?;
+            HostCommand::Run(Run::Until(until))
         }
-        _ => Order::Line(line.to_owned()),
+        _ => HostCommand::Line(line.to_owned()),
     };
-    Ok(order)
+    Ok(command)
 }
 
 /// Parses a virtual time in seconds.
-fn moment(text: &str) -> Result<VirtualTime, &'static str> {
-    let us = embed::decimal(text, 6).map(VirtualTime::new);
-    us.ok_or("a moment is a number of seconds")
+fn parse_time(text: &str) -> Result<VirtualTime, &'static str> {
+    let us = embed::parse_decimal(text, 6).map(VirtualTime::new);
+    us.ok_or("expected a time in seconds")
 }
 
 /// Rate limiter for requests.
 #[derive(Debug, Clone, Copy, PartialEq, Default)]
-pub struct Budget {
+pub struct RateLimiter {
     since_ms: f64,
     count: u32,
 }
 
-impl Budget {
+impl RateLimiter {
     /// Counts a request against the limit.
     ///
     /// # Errors
     ///
     /// Fails if the limit for this second is exceeded. The error is `true` for the first rejection.
-    pub fn take(&mut self, real_ms: f64) -> Result<(), bool> {
+    pub fn acquire(&mut self, real_ms: f64) -> Result<(), bool> {
         if real_ms - self.since_ms >= 1_000.0 {
             (self.since_ms, self.count) = (real_ms, 0);
         }
         self.count = self.count.saturating_add(1);
         match self.count {
-            0..=COUNT_MAX => Ok(()),
-            count => Err(count == COUNT_MAX + 1),
+            0..=MAX_REQUESTS_PER_SECOND => Ok(()),
+            count => Err(count == MAX_REQUESTS_PER_SECOND + 1),
         }
     }
 }
@@ -141,28 +143,28 @@ impl Budget {
 /// Adds the protocol prefix to a message for the host page.
 #[must_use]
 pub fn message(json: &str) -> String {
-    format!("{MARK}{VERSION} {json}")
+    format!("{PREFIX}{VERSION} {json}")
 }
 
 /// The response to a request: a JSON value or an error message.
 #[must_use]
-pub fn answer(ask: AskId, result: Result<&str, &str>) -> String {
+pub fn response(id: RequestId, result: Result<&str, &str>) -> String {
     let (name, value) = match result {
         Ok(value) => ("value", value.to_owned()),
-        Err(reason) => ("error", quoted(reason)),
+        Err(reason) => ("error", quote_json(reason)),
     };
-    message(&format!(r#"{{"answer":{ask},"{name}":{value}}}"#))
+    message(&format!(r#"{{"answer":{id},"{name}":{value}}}"#))
 }
 
 /// Quotes `text` as a JSON string. Control characters become spaces.
 #[must_use]
-pub fn quoted(text: &str) -> String {
+pub fn quote_json(text: &str) -> String {
     let mut json = String::from("\"");
-    for sign in text.chars() {
-        match sign {
-            '"' | '\\' => json.extend(['\\', sign]),
-            _ if sign.is_control() => json.push(' '),
-            _ => json.push(sign),
+    for ch in text.chars() {
+        match ch {
+            '"' | '\\' => json.extend(['\\', ch]),
+            _ if ch.is_control() => json.push(' '),
+            _ => json.push(ch),
         }
     }
     json + "\""
@@ -183,31 +185,34 @@ impl State {
     #[must_use]
     pub fn report(&self) -> String {
         let leader = self.leader();
-        let number = |number: Option<u64>| number.map_or("null".to_owned(), |one| one.to_string());
+        let number =
+            |number: Option<u64>| number.map_or("null".to_owned(), |value| value.to_string());
         let stores = self.frame.iter().flat_map(|frame| &frame.stores);
-        let stores: Vec<String> = stores.map(store).collect();
+        let stores: Vec<String> = stores.map(store_json).collect();
         format!(
             r#"{{"leader":{},"term":{},"commit":{},"broken":{},"stores":[{}]}}"#,
             number(leader.map(|leader| leader.id.get())),
             number(leader.map(|leader| leader.term.get())),
             self.commit().get(),
-            self.frame.as_deref().map_or("null".to_owned(), broken),
+            self.frame
+                .as_deref()
+                .map_or("null".to_owned(), violation_json),
             stores.join(",")
         )
     }
 }
 
 /// The violated invariant, for example `"R7"`.
-fn broken(frame: &Frame) -> String {
+fn violation_json(frame: &Frame) -> String {
     let is_unlinearizable = matches!(frame.checks.history.verdict, HistoryVerdict::Broken(_));
     let broken = frame.checks.broken.map(|broken| broken.invariant);
     let broken = broken.or(is_unlinearizable.then_some(Invariant::Linearizable));
-    broken.map_or("null".to_owned(), |one| {
-        format!("\"{}{}\"", one.letter(), one.number())
+    broken.map_or("null".to_owned(), |invariant| {
+        format!("\"{}{}\"", invariant.letter(), invariant.number())
     })
 }
 
-fn store(store: &StoreFrame) -> String {
+fn store_json(store: &StoreFrame) -> String {
     let role = match store.role {
         Role::Leader => "leader",
         Role::Candidate => "candidate",
@@ -229,34 +234,38 @@ mod tests {
     use types::until::UntilEvent;
 
     use super::*;
-    use crate::{commands::tests::page, state::tests::frame};
+    use crate::{commands::tests::open_page, state::tests::frame};
 
-    fn order_of(line: &str) -> Order {
-        let request = read(&format!("raft-playground/1 7 {line}")).expect("it is for us");
-        let request = request.unwrap_or_else(|refusal| panic!("{line}: {refusal:?}"));
-        assert_eq!(request.ask, 7);
-        request.order
+    fn parse_valid(line: &str) -> HostCommand {
+        let request =
+            parse_request(&format!("raft-playground/1 7 {line}")).expect("prefix should match");
+        let request = request.unwrap_or_else(|rejection| panic!("{line}: {rejection:?}"));
+        assert_eq!(request.id, 7);
+        request.command
     }
 
     #[test]
     fn valid_requests_are_parsed() {
-        assert_eq!(order_of("play"), Order::Run(Run::Play));
-        assert_eq!(order_of("speed 0.1"), Order::Run(Run::Speed(100)));
+        assert_eq!(parse_valid("play"), HostCommand::Run(Run::Play));
+        assert_eq!(parse_valid("speed 0.1"), HostCommand::Run(Run::Speed(100)));
         assert_eq!(
-            order_of("until leader"),
-            Order::Run(Run::Until(UntilEvent::Leader.anywhere()))
+            parse_valid("until leader"),
+            HostCommand::Run(Run::Until(UntilEvent::Leader.anywhere()))
         );
-        assert_eq!(order_of("go 1.5"), Order::Go(VirtualTime::new(1_500_000)));
-        assert_eq!(order_of("link"), Order::Link(None));
+        assert_eq!(
+            parse_valid("go 1.5"),
+            HostCommand::Go(VirtualTime::new(1_500_000))
+        );
+        assert_eq!(parse_valid("link"), HostCommand::Link(None));
         for line in ["pause S4", "crash S2", "put play = 1"] {
-            assert_eq!(order_of(line), Order::Line(line.to_owned()));
+            assert_eq!(parse_valid(line), HostCommand::Line(line.to_owned()));
         }
     }
 
     #[test]
     fn unrelated_messages_are_ignored() {
         for message in ["", "{}", "webpackHotUpdate", "raft-playgroun", "\0"] {
-            assert_eq!(read(message), None, "{message:?}");
+            assert_eq!(parse_request(message), None, "{message:?}");
         }
     }
 
@@ -282,35 +291,37 @@ mod tests {
             "1 1 link 1; drop",
             long.as_str(),
         ] {
-            let result = read(&format!("{MARK}{rest}")).expect("it is for us");
-            let refusal = result.expect_err(rest);
-            assert!(!refusal.reason.is_empty(), "{rest:?}");
+            let result = parse_request(&format!("{PREFIX}{rest}")).expect("prefix should match");
+            let rejection = result.expect_err(rest);
+            assert!(!rejection.reason.is_empty(), "{rest:?}");
         }
     }
 
     #[test]
     fn rate_limit_is_reported_once_and_resets() {
-        let mut budget = Budget::default();
-        let results: Vec<_> = (0..1_000).map(|_| budget.take(10.0)).collect();
-        assert_eq!(results.iter().filter(|one| one.is_ok()).count(), 60);
-        let first = results.iter().filter(|one| **one == Err(true));
+        let mut limiter = RateLimiter::default();
+        let results: Vec<_> = (0..1_000).map(|_| limiter.acquire(10.0)).collect();
+        assert_eq!(results.iter().filter(|result| result.is_ok()).count(), 60);
+        let first = results.iter().filter(|result| **result == Err(true));
         assert_eq!(first.count(), 1);
-        assert_eq!(budget.take(1_010.0), Ok(()));
+        assert_eq!(limiter.acquire(1_010.0), Ok(()));
     }
 
     #[test]
     fn quoted_produces_valid_json() {
         let text = "\"</script>\\\n\u{1}é";
-        let read: String = serde_json::from_str(&quoted(text)).expect("it is JSON");
+        let read: String = serde_json::from_str(&quote_json(text)).expect("valid JSON");
         assert_eq!(read, "\"</script>\\  é");
     }
 
     #[test]
     fn report_is_json_with_all_stores() {
-        let state = page(frame(1_500_000));
+        let state = open_page(frame(1_500_000));
         let event = state.event("state", &state.report());
-        let json = event.strip_prefix("raft-playground/1 ").expect("the mark");
-        let event: serde_json::Value = serde_json::from_str(json).expect("it is JSON");
+        let json = event
+            .strip_prefix("raft-playground/1 ")
+            .expect("missing prefix");
+        let event: serde_json::Value = serde_json::from_str(json).expect("valid JSON");
         assert_eq!(event["time"], 1.5);
         let detail = &event["detail"];
         assert_eq!((&detail["leader"], &detail["term"]), (&1.into(), &6.into()));

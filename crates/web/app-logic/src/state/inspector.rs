@@ -1,6 +1,6 @@
 //! The inspector's data for one store, and its polling schedule.
 
-use protocol::{Answer, AskId, Hashes, Query, QueryError};
+use protocol::{Answer, Hashes, Query, QueryError, RequestId};
 use serde::{Deserialize, Serialize};
 use types::{
     event::EventId,
@@ -12,7 +12,7 @@ use types::{
 const POLL_INTERVAL_MS: f64 = 250.0;
 /// Real milliseconds between two rounds while virtual time is paused. A disk may still finish its
 /// work.
-const IDLE_MS: f64 = 1_000.0;
+const IDLE_POLL_INTERVAL_MS: f64 = 1_000.0;
 /// An unanswered query is sent again after this many real milliseconds.
 const QUERY_TIMEOUT_MS: f64 = 2_000.0;
 /// Unanswered queries tolerated before a running store is shown as unresponsive. The machine may
@@ -69,19 +69,19 @@ pub struct Inspector {
     /// The hashes from the last response.
     pub hashes: Option<Hashes>,
     /// Why the last query failed, or `None` if it succeeded.
-    pub silent: Option<QueryError>,
+    pub error: Option<QueryError>,
     /// The number of consecutive queries that a running store has not answered.
-    hiccups: u32,
+    missed_queries: u32,
     /// How far the list of the open tab is scrolled, in pixels.
     pub scroll: f64,
-    waiting: Vec<AskId>,
-    asked_ms: f64,
-    asked_at: Option<(EventId, u64)>,
+    waiting: Vec<RequestId>,
+    polled_ms: f64,
+    polled_version: Option<(EventId, u64)>,
 }
 
 impl Inspector {
     /// Clears the store's data but keeps the open tab.
-    pub fn forget(&mut self) {
+    pub fn clear(&mut self) {
         *self = Self {
             tab: self.tab,
             ..Self::default()
@@ -92,22 +92,27 @@ impl Inspector {
     pub fn open(&mut self, tab: Tab) {
         self.tab = tab;
         self.scroll = 0.0;
-        self.asked_at = None;
-        self.asked_ms = f64::NEG_INFINITY;
+        self.polled_version = None;
+        self.polled_ms = f64::NEG_INFINITY;
         self.waiting.clear();
     }
 
-    /// The queries that are due for `store`. `seen` is the event of the newest frame, and a number
-    /// that changes with the store's process state.
-    pub fn due(&mut self, store: StoreId, seen: (EventId, u64), real_ms: f64) -> Vec<Query> {
-        let waited = real_ms - self.asked_ms;
+    /// The queries that are due for `store`. `version` is the event of the newest frame, and a
+    /// number that changes with the store's process state.
+    pub fn due_queries(
+        &mut self,
+        store: StoreId,
+        version: (EventId, u64),
+        real_ms: f64,
+    ) -> Vec<Query> {
+        let waited = real_ms - self.polled_ms;
         let waiting = !self.waiting.is_empty() && waited < QUERY_TIMEOUT_MS;
-        let idle = self.asked_at == Some(seen) && waited < IDLE_MS;
+        let idle = self.polled_version == Some(version) && waited < IDLE_POLL_INTERVAL_MS;
         if waiting || waited < POLL_INTERVAL_MS || idle {
             return Vec::new();
         }
-        self.asked_ms = real_ms;
-        self.asked_at = Some(seen);
+        self.polled_ms = real_ms;
+        self.polled_version = Some(version);
         self.waiting.clear();
         match self.tab {
             Tab::Store => vec![Query::Store(store), Query::Hashes],
@@ -117,33 +122,35 @@ impl Inspector {
     }
 
     /// Records the id of a sent query.
-    pub fn asked(&mut self, ask: AskId) {
-        self.waiting.push(ask);
+    pub fn track_request(&mut self, id: RequestId) {
+        self.waiting.push(id);
     }
 
-    /// Handles a response. Returns `false` if the query is stale. `is_hiccup` means that a running
-    /// store did not respond, in which case its previous data is kept.
-    pub fn answer(
+    /// Handles a response. Returns `false` if the query is stale. `is_transient` means that a
+    /// running store did not respond, in which case its previous data is kept.
+    pub fn on_response(
         &mut self,
-        ask: AskId,
+        id: RequestId,
         result: Result<Answer, QueryError>,
-        is_hiccup: bool,
+        is_transient: bool,
     ) -> bool {
-        let Some(at) = self.waiting.iter().position(|open| *open == ask) else {
+        let Some(at) = self.waiting.iter().position(|pending| *pending == id) else {
             return false;
         };
         self.waiting.remove(at);
         match result {
             Ok(Answer::Store(view)) => {
                 self.view = Some(view);
-                self.silent = None;
-                self.hiccups = 0;
+                self.error = None;
+                self.missed_queries = 0;
             }
             Ok(Answer::Rows(rows)) => self.rows = Some(rows),
             Ok(Answer::Hashes(hashes)) => self.hashes = Some(hashes),
             Ok(Answer::Recording(_) | Answer::Disks(_)) => return false,
-            Err(_) if is_hiccup && self.hiccups < MAX_MISSED_QUERIES => self.hiccups += 1,
-            Err(error) => self.silent = Some(error),
+            Err(_) if is_transient && self.missed_queries < MAX_MISSED_QUERIES => {
+                self.missed_queries += 1
+            }
+            Err(error) => self.error = Some(error),
         }
         true
     }
@@ -155,7 +162,7 @@ mod tests {
 
     const STORE: StoreId = StoreId::new(1);
 
-    fn seen(seq: u64) -> (EventId, u64) {
+    fn version(seq: u64) -> (EventId, u64) {
         (EventId { segment: 1, seq }, 0)
     }
 
@@ -163,41 +170,43 @@ mod tests {
     fn polls_at_most_four_times_per_second() {
         let mut inspector = Inspector::default();
         inspector.open(Tab::Raft);
-        let mut asked = 0;
+        let mut queries = 0;
         for at in 0..100 {
-            asked += inspector.due(STORE, seen(at), 10.0 * at as f64).len();
+            queries += inspector
+                .due_queries(STORE, version(at), 10.0 * at as f64)
+                .len();
         }
-        assert_eq!(asked, 4);
+        assert_eq!(queries, 4);
     }
 
     #[test]
     fn polls_less_often_when_idle() {
         let mut inspector = Inspector::default();
         inspector.open(Tab::Storage);
-        assert_eq!(inspector.due(STORE, seen(1), 0.0).len(), 2);
-        assert!(inspector.due(STORE, seen(1), 900.0).is_empty());
-        assert_eq!(inspector.due(STORE, seen(2), 901.0).len(), 2);
-        assert_eq!(inspector.due(STORE, seen(2), 1_950.0).len(), 2);
+        assert_eq!(inspector.due_queries(STORE, version(1), 0.0).len(), 2);
+        assert!(inspector.due_queries(STORE, version(1), 900.0).is_empty());
+        assert_eq!(inspector.due_queries(STORE, version(2), 901.0).len(), 2);
+        assert_eq!(inspector.due_queries(STORE, version(2), 1_950.0).len(), 2);
     }
 
     #[test]
     fn stale_response_is_ignored() {
         let mut inspector = Inspector::default();
-        inspector.asked(7);
-        let error = Err(QueryError::Silent { store: STORE });
-        assert!(!inspector.answer(6, error.clone(), false));
-        assert!(inspector.answer(7, error.clone(), false));
-        assert!(!inspector.answer(7, error, false));
+        inspector.track_request(7);
+        let error = Err(QueryError::Unresponsive { store: STORE });
+        assert!(!inspector.on_response(6, error.clone(), false));
+        assert!(inspector.on_response(7, error.clone(), false));
+        assert!(!inspector.on_response(7, error, false));
     }
 
     #[test]
     fn running_store_is_silent_after_repeated_timeouts() {
         let mut inspector = Inspector::default();
-        for ask in 0..=MAX_MISSED_QUERIES {
-            assert_eq!(inspector.silent, None, "after {ask}");
-            inspector.asked(ask);
-            inspector.answer(ask, Err(QueryError::Silent { store: STORE }), true);
+        for id in 0..=MAX_MISSED_QUERIES {
+            assert_eq!(inspector.error, None, "after {id}");
+            inspector.track_request(id);
+            inspector.on_response(id, Err(QueryError::Unresponsive { store: STORE }), true);
         }
-        assert!(inspector.silent.is_some());
+        assert!(inspector.error.is_some());
     }
 }

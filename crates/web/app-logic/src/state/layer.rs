@@ -31,7 +31,7 @@ pub enum Layer {
 }
 
 /// All layers, the topmost first.
-const LAYERS: [Layer; 9] = [
+const LAYER_ORDER: [Layer; 9] = [
     Layer::Overlay,
     Layer::Tool,
     Layer::Comparison,
@@ -47,7 +47,7 @@ impl State {
     /// The layer that Escape closes next, if any.
     #[must_use]
     pub fn top_layer(&self) -> Option<Layer> {
-        LAYERS.into_iter().find(|layer| self.has_layer(*layer))
+        LAYER_ORDER.into_iter().find(|layer| self.has_layer(*layer))
     }
 
     fn has_layer(&self, layer: Layer) -> bool {
@@ -69,7 +69,7 @@ impl State {
     pub fn shown_verdict(&self) -> Option<Verdict> {
         // The violated invariant would give away the bug.
         let open = self.verdict.filter(|_| !self.is_guessing())?;
-        let is_there = match open {
+        let is_available = match open {
             // The presenter view shows only *Why?* answers, not verdicts.
             Verdict::Invariant => self.violation.is_some() && !self.presenter.on,
             Verdict::History => {
@@ -79,7 +79,7 @@ impl State {
             }
             Verdict::Why => self.why.is_some(),
         };
-        is_there.then_some(open)
+        is_available.then_some(open)
     }
 }
 
@@ -90,8 +90,8 @@ mod tests {
 
     use crate::{
         commands::{
-            shortcuts::{Focus, KeyPress, meaning},
-            tests::page,
+            shortcuts::{Focus, KeyPress, msg_for_key},
+            tests::open_page,
         },
         state::{
             State,
@@ -103,12 +103,12 @@ mod tests {
         update::{Event, Msg, NetworkMsg, PageMsg, PastMsg},
     };
 
-    fn does(state: &mut State, msg: Msg) {
+    fn dispatch(state: &mut State, msg: Msg) {
         state.update(Event::Msg(msg), 0.0);
     }
 
     /// What is open, the topmost first.
-    fn open(state: &State) -> Vec<&'static str> {
+    fn open_layers(state: &State) -> Vec<&'static str> {
         let all = [
             ("dialog", state.overlay.is_some()),
             ("partition", state.partition.tool == Tool::Partition),
@@ -124,15 +124,15 @@ mod tests {
     }
 
     /// A page with all of these open.
-    fn with(names: &[&str]) -> State {
-        let mut state = page(frame(9_000));
+    fn page_with_layers(names: &[&str]) -> State {
+        let mut state = open_page(frame(9_000));
         let names = names.iter().rev();
         for name in names {
             let msg = match *name {
                 "past" => Msg::Past(PastMsg::GoTo(Goal::Time(VirtualTime::new(4_000)))),
                 "run" => Msg::Past(PastMsg::Open(OtherRun::Scene("election".to_owned()))),
                 "presentation" => Msg::Presenter(Present::Enter),
-                "card" => Msg::Past(PastMsg::WhyThis(WhyTopic::Role(StoreId::new(1)))),
+                "card" => Msg::Past(PastMsg::WhyTopic(WhyTopic::Role(StoreId::new(1)))),
                 "partition" => Msg::Network(NetworkMsg::SelectTool(Tool::Partition)),
                 "dialog" => Msg::Open(Overlay::Shortcuts),
                 "explanation" => Msg::Page(PageMsg::Explain(Some(Explanation {
@@ -146,7 +146,7 @@ mod tests {
                     continue;
                 }
             };
-            does(&mut state, msg);
+            dispatch(&mut state, msg);
         }
         state
     }
@@ -161,13 +161,13 @@ mod tests {
             &["dialog", "run"],
             &["dialog", "welcome"],
         ];
-        let mut found = Vec::new();
+        let mut failures = Vec::new();
         for names in cases {
-            let mut state = with(names);
+            let mut state = page_with_layers(names);
             for left in 0..=names.len() {
-                let now = open(&state);
+                let now = open_layers(&state);
                 if now != names[left..] {
-                    found.push(format!("{names:?}, Escape {left} times: {now:?} is left"));
+                    failures.push(format!("{names:?}, Escape {left} times: {now:?} is left"));
                     break;
                 }
                 let press = KeyPress {
@@ -177,12 +177,15 @@ mod tests {
                     held: false,
                     focus: Focus::Page,
                 };
-                match meaning(&press, &state) {
-                    Some(msg) => does(&mut state, msg),
-                    None => assert_eq!(now, [""; 0], "the browser gets a key that is unused"),
+                match msg_for_key(&press, &state) {
+                    Some(msg) => dispatch(&mut state, msg),
+                    None => assert_eq!(
+                        now, [""; 0],
+                        "Escape should be handled while a layer is open"
+                    ),
                 }
             }
         }
-        assert!(found.is_empty(), "{found:#?}");
+        assert!(failures.is_empty(), "{failures:#?}");
     }
 }

@@ -14,7 +14,7 @@ pub struct Lessons {
     /// The error from loading the index or the lesson, if any.
     pub failure: Option<String>,
     /// Whether a step ended, or another one began, while the small layout showed another panel.
-    pub has_news: bool,
+    pub has_unseen_step: bool,
 }
 
 impl Lessons {
@@ -57,11 +57,11 @@ impl State {
     /// Whether the small layout hides the verdicts to save height: while their details are open, or
     /// while a lesson is shown and no invariant is violated.
     #[must_use]
-    pub fn needs_height(&self) -> bool {
-        let reads = self.dock.panel == Panel::Lesson && self.has_side_panel();
+    pub fn hides_verdicts(&self) -> bool {
+        let is_reading = self.dock.panel == Panel::Lesson && self.has_side_panel();
         let is_broken = |frame: &Frame| frame.checks.broken.is_some();
         let holds = !self.frame.as_deref().is_some_and(is_broken);
-        self.verdict.is_some() || reads && holds
+        self.verdict.is_some() || is_reading && holds
     }
 
     /// The id and the title of the lesson after the open one.
@@ -90,7 +90,7 @@ pub(crate) mod tests {
 
     use super::*;
     use crate::{
-        commands::tests::page,
+        commands::tests::open_page,
         state::{page::Verdict, tests::frame},
     };
 
@@ -99,7 +99,7 @@ pub(crate) mod tests {
             en: String::new(),
             zh: String::new(),
         };
-        let mut state = page(frame(1_000));
+        let mut state = open_page(frame(1_000));
         state.setup.lesson = Some("partition".to_owned());
         state.dock.panel = Panel::Lesson;
         state.lessons.open = Some(Box::new(LessonView {
@@ -131,18 +131,18 @@ pub(crate) mod tests {
     #[test]
     fn lesson_hides_verdicts_unless_violated() {
         let mut state = in_lesson(StepState::Reading);
-        assert!(state.needs_height());
+        assert!(state.hides_verdicts());
         let frame = Rc::make_mut(state.frame.as_mut().expect("a frame"));
         frame.checks.broken = Some(Broken {
             invariant: Invariant::LogMatching,
             store: StoreId::new(1),
             moment: Moment::default(),
         });
-        assert!(!state.needs_height());
+        assert!(!state.hides_verdicts());
         state.verdict = Some(Verdict::Invariant);
-        assert!(state.needs_height(), "the details say the same");
+        assert!(state.hides_verdicts(), "open details replace the verdicts");
         state.verdict = None;
         state.dock.panel = Panel::Timeline;
-        assert!(!state.needs_height());
+        assert!(!state.hides_verdicts());
     }
 }

@@ -79,8 +79,8 @@ impl State {
 
     /// The link's override, or `None` if it matches the cluster settings.
     #[must_use]
-    pub fn own_plan(&self, way: Way) -> Option<LinkPlan> {
-        let ordered = self.pending(|action| match action {
+    pub fn link_override(&self, way: Way) -> Option<LinkPlan> {
+        let pending = self.pending(|action| match action {
             Action::Link { from, to, plan } => ((*from, *to) == way).then_some(*plan),
             _ => None,
         });
@@ -89,18 +89,18 @@ impl State {
             let link = links.find(|link| (link.from, link.to) == way);
             link.map(|link| link.plan)
         };
-        let plan = ordered.unwrap_or_else(shown);
-        plan.filter(|plan| *plan != LinkPlan::of(&self.settings()))
+        let plan = pending.unwrap_or_else(shown);
+        plan.filter(|plan| *plan != LinkPlan::from_settings(&self.settings()))
     }
 
     fn plan(&self, way: Way) -> LinkPlan {
-        let own = self.own_plan(way);
-        own.unwrap_or_else(|| LinkPlan::of(&self.settings()))
+        let own = self.link_override(way);
+        own.unwrap_or_else(|| LinkPlan::from_settings(&self.settings()))
     }
 
     /// Whether all these links have this property.
     #[must_use]
-    pub fn all_have(&self, links: Links, change: LinkChange) -> bool {
+    pub fn all_links_have(&self, links: Links, change: LinkChange) -> bool {
         let mut ways = self.ways(links).into_iter();
         ways.all(|way| change.on(self.plan(way)) == self.plan(way))
     }
@@ -108,20 +108,20 @@ impl State {
     /// Toggles a property on the links: sets it, or restores the cluster setting if they all have
     /// it already. `None` resets all properties.
     pub(crate) fn change_links(&self, links: Links, change: Option<LinkChange>) -> Vec<Action> {
-        let usual = LinkPlan::of(&self.settings());
-        let is_so = change.is_some_and(|change| self.all_have(links, change));
+        let default = LinkPlan::from_settings(&self.settings());
+        let is_set = change.is_some_and(|change| self.all_links_have(links, change));
         let changed = |way: Way| {
             let mut plan = self.plan(way);
             match change {
-                None => plan = usual,
-                Some(change) if is_so => change.copy(&usual, &mut plan),
+                None => plan = default,
+                Some(change) if is_set => change.copy(&default, &mut plan),
                 Some(change) => plan = change.on(plan),
             }
             let (from, to) = way;
             let action = Action::Link {
                 from,
                 to,
-                plan: (plan != usual).then_some(plan),
+                plan: (plan != default).then_some(plan),
             };
             (plan != self.plan(way)).then_some(action)
         };

@@ -43,7 +43,7 @@ fn term_at(store: &StoreFrame, index: LogIndex) -> Option<Term> {
 }
 
 /// The highest index up to which the logs of `store` and `other` are known to agree.
-fn agrees_up_to(store: &StoreFrame, other: &StoreFrame) -> Option<LogIndex> {
+fn matching_prefix(store: &StoreFrame, other: &StoreFrame) -> Option<LogIndex> {
     let same = |entry: &&EntryBrief| term_at(other, entry.index) == Some(entry.term);
     let newest = store.entries.iter().rev().find(same);
     newest.map(|entry| entry.index)
@@ -53,20 +53,20 @@ impl State {
     /// The highest index up to which the log of `store` holds committed entries. Uncommitted
     /// entries at its end do not count.
     #[must_use]
-    pub fn holds_up_to(&self, store: &StoreFrame) -> LogIndex {
+    pub fn committed_prefix(&self, store: &StoreFrame) -> LogIndex {
         let commit = self.commit();
         let stores = self.frame.iter().flat_map(|frame| &frame.stores);
-        let knowing = stores.filter(|other| other.commit == commit);
-        let agreed = knowing.filter_map(|other| agrees_up_to(store, other));
+        let up_to_date = stores.filter(|other| other.commit == commit);
+        let agreed = up_to_date.filter_map(|other| matching_prefix(store, other));
         let known = store.commit.max(store.truncated.index);
         agreed.fold(known, LogIndex::max).min(commit)
     }
 
     /// Whether the log of `store` holds every committed entry.
     #[must_use]
-    pub fn holds_commit(&self, store: &StoreFrame) -> bool {
+    pub fn has_all_committed(&self, store: &StoreFrame) -> bool {
         let commit = self.commit();
-        let holds = self.holds_up_to(store).min(store.durable) == commit;
+        let holds = self.committed_prefix(store).min(store.durable) == commit;
         store.peer.is_some() && holds && commit > LogIndex::ZERO
     }
 }
@@ -82,7 +82,7 @@ mod tests {
 
     use super::*;
     use crate::{
-        commands::tests::page,
+        commands::tests::open_page,
         state::{
             explanation::CommitStatus,
             tests::{frame, store},
@@ -90,7 +90,7 @@ mod tests {
     };
 
     /// A log that is compacted up to `truncated` and then has entries of these terms.
-    fn log(id: u64, truncated: (u64, u64), terms: &[u64], commit: u64) -> StoreFrame {
+    fn store_with_log(id: u64, truncated: (u64, u64), terms: &[u64], commit: u64) -> StoreFrame {
         let position = |index, term| LogPosition {
             index: LogIndex::new(index),
             term: Term::new(term),
@@ -111,41 +111,41 @@ mod tests {
         }
     }
 
-    fn with(stores: Vec<StoreFrame>) -> State {
+    fn page_with_stores(stores: Vec<StoreFrame>) -> State {
         let mut frame = frame(1_000);
         frame.stores = stores;
-        page(frame)
+        open_page(frame)
     }
 
     #[test]
     fn entries_covered_by_snapshot_are_compacted() {
-        let taken = log(1, (12, 6), &[6], 12);
-        assert_eq!(slot(&taken, LogIndex::new(12)), Slot::Compacted);
-        assert_eq!(slot(&taken, LogIndex::new(14)), Slot::Missing);
-        let Slot::Entry(entry) = slot(&taken, LogIndex::new(13)) else {
-            panic!("entry 13 is there")
+        let compacted = store_with_log(1, (12, 6), &[6], 12);
+        assert_eq!(slot(&compacted, LogIndex::new(12)), Slot::Compacted);
+        assert_eq!(slot(&compacted, LogIndex::new(14)), Slot::Missing);
+        let Slot::Entry(entry) = slot(&compacted, LogIndex::new(13)) else {
+            panic!("entry 13 is missing")
         };
         assert_eq!(entry.term, Term::new(6));
-        let stranger = StoreFrame {
+        let non_member = StoreFrame {
             peer: None,
-            ..taken
+            ..compacted
         };
-        assert_eq!(slot(&stranger, LogIndex::new(3)), Slot::Missing);
+        assert_eq!(slot(&non_member, LogIndex::new(3)), Slot::Missing);
     }
 
     #[test]
     fn deposed_leader_lacks_later_commits() {
-        let state = with(vec![
-            log(1, (5, 5), &[6, 6, 6, 6, 6], 6),
-            log(2, (5, 5), &[6, 7, 7], 8),
-            log(3, (5, 5), &[6, 7, 7], 7),
-            log(4, (8, 7), &[], 8),
-            log(5, (5, 5), &[6, 7], 6),
+        let state = page_with_stores(vec![
+            store_with_log(1, (5, 5), &[6, 6, 6, 6, 6], 6),
+            store_with_log(2, (5, 5), &[6, 7, 7], 8),
+            store_with_log(3, (5, 5), &[6, 7, 7], 7),
+            store_with_log(4, (8, 7), &[], 8),
+            store_with_log(5, (5, 5), &[6, 7], 6),
         ]);
         let stores = state.frame.as_ref().expect("a frame").stores.iter();
         let holds = |store: &StoreFrame| {
-            let up_to = state.holds_up_to(store);
-            (up_to.get(), state.holds_commit(store))
+            let up_to = state.committed_prefix(store);
+            (up_to.get(), state.has_all_committed(store))
         };
         assert_eq!(
             stores.map(holds).collect::<Vec<_>>(),
@@ -156,11 +156,11 @@ mod tests {
     /// Two stores of five hold an entry of term 6, and so does the leader of term 7.
     fn figure_8(leader: Option<u64>) -> State {
         let mut stores = vec![
-            log(1, (5, 5), &[6, 6], 6),
-            log(2, (5, 5), &[6, 6], 6),
-            log(3, (5, 5), &[6, 6], 6),
-            log(4, (5, 5), &[6, 6], 6),
-            log(5, (5, 5), &[6, 9], 6),
+            store_with_log(1, (5, 5), &[6, 6], 6),
+            store_with_log(2, (5, 5), &[6, 6], 6),
+            store_with_log(3, (5, 5), &[6, 6], 6),
+            store_with_log(4, (5, 5), &[6, 6], 6),
+            store_with_log(5, (5, 5), &[6, 9], 6),
         ];
         for store in &mut stores {
             store.role = Role::Follower;
@@ -169,13 +169,13 @@ mod tests {
                 store.term = Term::new(9);
             }
         }
-        with(stores)
+        page_with_stores(stores)
     }
 
-    fn standing(state: &State, store: u64, index: u64) -> (usize, CommitStatus) {
-        let story = state.explain_entry(StoreId::new(store), LogIndex::new(index));
-        let story = story.expect("the entry is there");
-        (story.holders, story.standing)
+    fn commit_status(state: &State, store: u64, index: u64) -> (usize, CommitStatus) {
+        let explanation = state.explain_entry(StoreId::new(store), LogIndex::new(index));
+        let explanation = explanation.expect("entry should exist");
+        (explanation.holders, explanation.status)
     }
 
     #[test]
@@ -183,11 +183,11 @@ mod tests {
         let (leader, term) = (StoreId::new(1), Term::new(9));
         let state = figure_8(Some(1));
         assert_eq!(
-            standing(&state, 2, 7),
+            commit_status(&state, 2, 7),
             (4, CommitStatus::EarlierTerm(leader, term))
         );
         assert_eq!(
-            standing(&state, 5, 7),
+            commit_status(&state, 5, 7),
             (1, CommitStatus::Contradicted(leader, term))
         );
         let mut few = figure_8(Some(1));
@@ -195,11 +195,14 @@ mod tests {
             store.durable = LogIndex::new(6);
         }
         assert_eq!(
-            standing(&few, 2, 7),
-            (2, CommitStatus::EarlierTermFewDisks(leader, term))
+            commit_status(&few, 2, 7),
+            (2, CommitStatus::EarlierTermNoQuorum(leader, term))
         );
-        assert_eq!(standing(&state, 2, 6), (5, CommitStatus::Committed));
-        assert_eq!(standing(&figure_8(None), 2, 7), (4, CommitStatus::NoLeader));
+        assert_eq!(commit_status(&state, 2, 6), (5, CommitStatus::Committed));
+        assert_eq!(
+            commit_status(&figure_8(None), 2, 7),
+            (4, CommitStatus::NoLeader)
+        );
     }
 
     #[test]
@@ -221,23 +224,29 @@ mod tests {
     fn current_term_entry_waits_for_disks_then_replies() {
         let leader = StoreId::new(5);
         let mut state = figure_8(Some(5));
-        assert_eq!(standing(&state, 5, 7), (1, CommitStatus::NeedsDisks));
+        assert_eq!(
+            commit_status(&state, 5, 7),
+            (1, CommitStatus::AwaitingDisks)
+        );
         let frame = Rc::make_mut(state.frame.as_mut().expect("a frame"));
         for store in &mut frame.stores[..2] {
             store.entries[1].term = Term::new(9);
         }
         assert_eq!(
-            standing(&state, 5, 7),
-            (3, CommitStatus::NeedsAnswers(leader))
+            commit_status(&state, 5, 7),
+            (3, CommitStatus::AwaitingReplies(leader))
         );
     }
 
     #[test]
     fn unpersisted_entry_is_not_held() {
-        let mut wet = log(2, (5, 5), &[6, 6], 6);
-        wet.durable = LogIndex::new(6);
-        let state = with(vec![log(1, (5, 5), &[6, 6], 7), wet.clone()]);
-        assert_eq!(state.holds_up_to(&wet), LogIndex::new(7));
-        assert!(!state.holds_commit(&wet));
+        let mut unsynced = store_with_log(2, (5, 5), &[6, 6], 6);
+        unsynced.durable = LogIndex::new(6);
+        let state = page_with_stores(vec![
+            store_with_log(1, (5, 5), &[6, 6], 7),
+            unsynced.clone(),
+        ]);
+        assert_eq!(state.committed_prefix(&unsynced), LogIndex::new(7));
+        assert!(!state.has_all_committed(&unsynced));
     }
 }

@@ -1,8 +1,8 @@
 //! Individual in-flight messages of the latest frame.
 
 use types::{
-    event::{EventId, MadeBy},
-    frame::{Holder, MessageFrame},
+    event::{EventId, OutputId},
+    frame::{HoldReason, MessageFrame},
 };
 
 use super::{State, page::Overlay};
@@ -16,7 +16,7 @@ pub fn name((id, duplicate): MessageKey) -> String {
 
 /// The message with this [`name`].
 #[must_use]
-pub fn named(name: &str) -> Option<MessageKey> {
+pub fn parse_name(name: &str) -> Option<MessageKey> {
     let id = name.trim_end_matches('\'');
     let duplicate = id != name;
     let (event, nth) = id.split_once('#')?;
@@ -26,31 +26,31 @@ pub fn named(name: &str) -> Option<MessageKey> {
         seq: seq.parse().ok()?,
     };
     let nth = nth.parse().ok()?;
-    Some((MadeBy { event, nth }, duplicate))
+    Some((OutputId { event, nth }, duplicate))
 }
 
 impl State {
     /// A message, if it is still in flight.
     #[must_use]
-    pub fn message(&self, picked: MessageKey) -> Option<&MessageFrame> {
+    pub fn message(&self, message_key: MessageKey) -> Option<&MessageFrame> {
         let mut messages = self.frame.iter().flat_map(|frame| &frame.messages);
-        messages.find(|message| key(message) == picked)
+        messages.find(|message| key(message) == message_key)
     }
 
     /// The message whose menu is open.
     #[must_use]
     pub fn selected_message(&self) -> Option<MessageKey> {
         match self.overlay {
-            Some(Overlay::MessageMenu(picked)) => Some(picked),
+            Some(Overlay::MessageMenu(message_key)) => Some(message_key),
             _ => None,
         }
     }
 
     /// Whether the user holds a message.
     #[must_use]
-    pub fn is_held_by_user(&self, picked: MessageKey) -> bool {
-        let held = self.message(picked).and_then(|message| message.held);
-        held.is_some_and(|held| held.by == Holder::Hand)
+    pub fn is_held_by_user(&self, message_key: MessageKey) -> bool {
+        let held = self.message(message_key).and_then(|message| message.held);
+        held.is_some_and(|held| held.by == HoldReason::User)
     }
 }
 
@@ -63,10 +63,10 @@ mod tests {
     fn message_name_round_trips() {
         let (id, _) = key(&message(3, 0, 0));
         for copy in [(id, false), (id, true)] {
-            assert_eq!(named(&name(copy)), Some(copy));
+            assert_eq!(parse_name(&name(copy)), Some(copy));
         }
         for wrong in ["", "1.2", "1#2", "a.b#c"] {
-            assert_eq!(named(wrong), None, "{wrong}");
+            assert_eq!(parse_name(wrong), None, "{wrong}");
         }
     }
 }

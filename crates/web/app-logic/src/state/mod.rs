@@ -51,12 +51,12 @@ pub mod why;
 use std::rc::Rc;
 use types::sorted::{SortedMap, SortedSet};
 
-use protocol::{AskId, ClusterName, DiskKind, Notice, OpenError, StorageUse};
+use protocol::{ClusterName, DiskKind, Notice, OpenError, RequestId, StorageUse};
 use symptoms::Demo;
 use types::{
     action::{Action, CrashMoment, Misuse},
     admin::{AdminError, AdminId},
-    frame::{Frame, Life, StoreFrame},
+    frame::{Frame, ProcessStatus, StoreFrame},
     id::StoreId,
     raft::{LogIndex, MessageKind, Role},
     settings::Settings,
@@ -165,7 +165,7 @@ pub struct Guess {
 
 impl Phase {
     /// The phase of a new page.
-    fn first(setup: &Setup) -> Self {
+    fn initial(setup: &Setup) -> Self {
         match setup.errors.is_empty() {
             true => Self::Booting,
             false => Self::BadUrl,
@@ -218,9 +218,9 @@ pub enum Purpose {
     /// To answer a *Why?* query.
     Why,
     /// To open a recording from a file.
-    Film,
+    OpenRun,
     /// To show a run again that the user has changed.
-    FilmAgain,
+    ReloadFrames,
     /// To make a link to a moment.
     Share,
     /// To save the run of an exercise for a reload.
@@ -232,9 +232,9 @@ pub enum Purpose {
     /// To start another cluster from a moment of the past.
     Branch,
     /// An action requested by the host page, with its request id.
-    HostAct(AskId),
+    HostAct(RequestId),
     /// A link requested by the host page, with its request id.
-    HostLink(AskId),
+    HostLink(RequestId),
 }
 
 /// A notice that stays until the user closes it.
@@ -290,7 +290,7 @@ pub(crate) struct Lateness {
     /// Whether it has been late long enough to be shown on the stage.
     pub(crate) is_shown: bool,
     /// Whether the list of events shows it.
-    pub(crate) is_told: bool,
+    pub(crate) is_reported: bool,
 }
 
 /// All of the page's state.
@@ -364,11 +364,11 @@ pub struct State {
     pub lessons: Lessons,
     pub course: CourseTests,
     /// Whether the lesson named in the URL has started.
-    pub(crate) has_begun_lesson: bool,
+    pub(crate) has_started_lesson: bool,
     /// The notices that the user has not closed.
     pub notices: Vec<ShownNotice>,
     /// Pending queries and their purposes.
-    pub queries: SortedMap<AskId, Purpose>,
+    pub queries: SortedMap<RequestId, Purpose>,
     /// The replay worker's progress in virtual time, if it has reported any.
     pub job_at: Option<VirtualTime>,
     /// Storage usage while the browser's storage is full, and the cluster whose deletion awaits
@@ -397,7 +397,7 @@ pub struct State {
     pub(crate) late_stores: SortedMap<StoreId, Lateness>,
     /// The stores that the scheduler is draining.
     pub(crate) draining: SortedSet<StoreId>,
-    pub(crate) next_ask: AskId,
+    pub(crate) next_request_id: RequestId,
     pub(crate) next_notice: u64,
 }
 
@@ -411,7 +411,7 @@ impl State {
 
     /// Whether this line would reveal the bug that the user is guessing.
     #[must_use]
-    pub fn is_secret(&self, what: &What) -> bool {
+    pub fn reveals_bug(&self, what: &What) -> bool {
         let names_bug = match what {
             What::Action(action) => matches!(action, Action::Rule { .. }),
             What::Fact(fact) => matches!(fact.fact.body, FactBody::RulesChanged { .. }),
@@ -424,9 +424,9 @@ impl State {
     #[must_use]
     pub fn new(setup: Setup, theme: Theme, lang: Lang) -> Self {
         let state = Self {
-            phase: Phase::first(&setup),
+            phase: Phase::initial(&setup),
             dock: Dock {
-                panel: Panel::first(&setup),
+                panel: Panel::initial(&setup),
                 ..Dock::default()
             },
             forms: Forms::default(),
@@ -463,7 +463,7 @@ impl State {
             own_log: OwnLog::default(),
             lessons: Lessons::default(),
             course: CourseTests::default(),
-            has_begun_lesson: false,
+            has_started_lesson: false,
             notices: Vec::new(),
             queries: SortedMap::new(),
             job_at: None,
@@ -480,7 +480,7 @@ impl State {
             speed_monitor: SpeedMonitor::default(),
             late_stores: SortedMap::new(),
             draining: SortedSet::new(),
-            next_ask: 1,
+            next_request_id: 1,
             next_notice: 1,
         };
         state.follow_url()
@@ -492,9 +492,9 @@ impl State {
         if !self.setup.ignored.is_empty() {
             self.notify(PageNotice::Ignored(self.setup.ignored.clone()));
         }
-        let named = self.setup.symptom.clone();
-        let named = named.or_else(|| self.setup.bug.clone());
-        if let Some(text) = named.filter(|_| self.phase != Phase::BadUrl) {
+        let symptom = self.setup.symptom.clone();
+        let symptom = symptom.or_else(|| self.setup.bug.clone());
+        if let Some(text) = symptom.filter(|_| self.phase != Phase::BadUrl) {
             self.finder.text = text;
             self.overlay = Some(Overlay::Finder);
         }
@@ -528,23 +528,23 @@ impl State {
 
     /// The invariant violation that paused virtual time.
     #[must_use]
-    pub fn stopped_by(&self) -> Option<&Violation> {
+    pub fn pausing_violation(&self) -> Option<&Violation> {
         let violation = self.violation.as_deref()?;
         let frame = self.frame.as_ref()?;
-        let is_there = !frame.pace.running && frame.now <= violation.moment.at;
-        (is_there && self.phase == Phase::Open && self.past.is_none()).then_some(violation)
+        let is_current = !frame.pace.running && frame.now <= violation.moment.at;
+        (is_current && self.phase == Phase::Open && self.past.is_none()).then_some(violation)
     }
 
     /// The groups of the partition; fewer than two without one.
     #[must_use]
     pub fn cut(&self) -> &[Vec<StoreId>] {
-        let ordered = self.pending(|action| match action {
+        let pending = self.pending(|action| match action {
             Action::Partition { groups } => Some(groups.as_slice()),
             Action::Heal => Some(&[]),
             _ => None,
         });
         let shown = || self.frame.as_ref().map_or(&[][..], |frame| &frame.cut);
-        ordered.unwrap_or_else(shown)
+        pending.unwrap_or_else(shown)
     }
 
     /// The stage's geometry.
@@ -561,11 +561,11 @@ impl State {
         };
         let height = height - bar;
         // In an embed, a partition leaves no space for store cards beside the dials.
-        let enough = if self.cut().len() > 1 { 900.0 } else { 560.0 };
+        let min_width = if self.cut().len() > 1 { 900.0 } else { 560.0 };
         let room = Room {
             width,
             height,
-            small: self.is_stage_small() || self.setup.embed && width < enough,
+            small: self.is_stage_small() || self.setup.embed && width < min_width,
             has_tools: !is_bare,
         };
         Geometry::new(room, self.ring_order().order(), self.cut())
@@ -575,7 +575,7 @@ impl State {
     #[must_use]
     pub fn ring_order(&self) -> Ring {
         let mut ring = self.ring.clone();
-        ring.take(&self.stores());
+        ring.sync(&self.stores());
         ring
     }
 
@@ -600,7 +600,7 @@ impl State {
 
     /// The number of voters of the shown region among `stores`.
     #[must_use]
-    pub fn votes_of(&self, stores: &[StoreId]) -> usize {
+    pub fn count_voters(&self, stores: &[StoreId]) -> usize {
         let Some(region) = self.region() else {
             return stores.len();
         };
@@ -614,7 +614,9 @@ impl State {
     #[must_use]
     pub fn has_quorum(&self, stores: &[StoreId]) -> bool {
         match self.joint_votes(stores) {
-            Some(sets) => sets.iter().all(|(votes, of)| is_majority(*votes, *of)),
+            Some(sets) => sets
+                .iter()
+                .all(|(votes, total)| is_majority(*votes, *total)),
             None => self.running_voters(stores) >= self.quorum(),
         }
     }
@@ -623,8 +625,13 @@ impl State {
     #[must_use]
     pub fn running_voters(&self, stores: &[StoreId]) -> usize {
         let mut running = stores.to_vec();
-        running.retain(|store| matches!(self.process_state(*store), Some(Life::Up | Life::Late)));
-        self.votes_of(&running)
+        running.retain(|store| {
+            matches!(
+                self.process_state(*store),
+                Some(ProcessStatus::Up | ProcessStatus::Late)
+            )
+        });
+        self.count_voters(&running)
     }
 
     /// The quorum size.
@@ -660,10 +667,10 @@ pub const fn is_majority(votes: usize, voters: usize) -> bool {
 
 /// Whether the store's process is alive, even if paused.
 #[must_use]
-pub fn is_alive(life: &Life) -> bool {
-    match life {
-        Life::Up | Life::Late | Life::Paused => true,
-        Life::Starting | Life::Crashed | Life::Stopped(_) => false,
+pub fn is_alive(status: &ProcessStatus) -> bool {
+    match status {
+        ProcessStatus::Up | ProcessStatus::Late | ProcessStatus::Paused => true,
+        ProcessStatus::Starting | ProcessStatus::Crashed | ProcessStatus::Stopped(_) => false,
     }
 }
 
@@ -672,7 +679,7 @@ pub fn is_alive(life: &Life) -> bool {
 pub(crate) mod tests {
     use bytes::Bytes;
     use types::{
-        event::{EventId, MadeBy},
+        event::{EventId, OutputId},
         frame::{MessageDetail, MessageFrame, Pace},
         id::{Incarnation, PeerId, RegionId},
         raft::{LogPosition, MessageKind, Term},
@@ -685,7 +692,7 @@ pub(crate) mod tests {
     pub(crate) fn message(nth: u32, sent: u64, due: u64) -> MessageFrame {
         let event = EventId { segment: 1, seq: 1 };
         MessageFrame {
-            id: MadeBy { event, nth },
+            id: OutputId { event, nth },
             from: StoreId::new(1),
             to: StoreId::new(2),
             region: types::id::RegionId::new(1),
@@ -702,9 +709,9 @@ pub(crate) mod tests {
     pub(crate) fn store(id: u64) -> StoreFrame {
         StoreFrame {
             id: StoreId::new(id),
-            life: Life::Up,
+            life: ProcessStatus::Up,
             disk_full: false,
-            clock_rate: ClockRate::TRUE,
+            clock_rate: ClockRate::NORMAL,
             crashes_at: None,
             incarnation: Incarnation::new(1),
             rules: None,
@@ -753,7 +760,7 @@ pub(crate) mod tests {
             run_hash: 7,
             pace: Pace {
                 running: true,
-                asked_permille: 1_000,
+                requested_permille: 1_000,
                 ..Pace::default()
             },
             settings: Settings::default(),

@@ -139,7 +139,7 @@ pub enum Panel {
 impl Panel {
     /// The panel that a new page shows.
     #[must_use]
-    pub fn first(setup: &Setup) -> Self {
+    pub fn initial(setup: &Setup) -> Self {
         match setup.lesson {
             Some(_) => Self::Lesson,
             None => Self::default(),

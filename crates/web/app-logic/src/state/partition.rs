@@ -5,7 +5,7 @@ use types::id::StoreId;
 use super::{State, spots::PartitionLine};
 
 /// The shortest partition line, in pixels. A shorter one counts as a click.
-const LINE_MIN: f64 = 24.0;
+const MIN_LINE_LENGTH: f64 = 24.0;
 
 impl State {
     /// Splits each current group into the stores that match `far` and the rest. Returns `None` if
@@ -40,7 +40,7 @@ impl State {
 
 /// Whether the line is longer than a click.
 pub(crate) fn is_drawn((from, to): &PartitionLine) -> bool {
-    from.distance(*to) >= LINE_MIN
+    from.distance(*to) >= MIN_LINE_LENGTH
 }
 
 #[cfg(test)]
@@ -61,16 +61,16 @@ mod tests {
         update::{Msg, NetworkMsg},
     };
 
-    fn cut(groups: &[&[u64]]) -> State {
+    fn partitioned_page(groups: &[&[u64]]) -> State {
         let mut state = State::new(Setup::default(), Theme::Auto, Lang::En);
         let mut frame = frame(1_000);
-        frame.cut = numbered(groups);
+        frame.cut = store_groups(groups);
         state.phase = Phase::Open;
         state.frame = Some(frame.into());
         state
     }
 
-    fn numbered(groups: &[&[u64]]) -> Vec<Vec<StoreId>> {
+    fn store_groups(groups: &[&[u64]]) -> Vec<Vec<StoreId>> {
         let group = |group: &&[u64]| group.iter().copied().map(StoreId::new).collect();
         groups.iter().map(group).collect()
     }
@@ -79,7 +79,7 @@ mod tests {
     fn isolated_stores_stay_in_separate_groups() {
         let mut groups = Vec::new();
         for store in [5, 4, 3] {
-            let mut state = cut(&[]);
+            let mut state = partitioned_page(&[]);
             state.frame = state.frame.map(|frame| {
                 let mut frame = (*frame).clone();
                 frame.cut.clone_from(&groups);
@@ -87,32 +87,32 @@ mod tests {
             });
             let store = StoreId::new(store);
             groups = state
-                .split_groups(|one| *one == store)
-                .expect("it has company");
+                .split_groups(|other| *other == store)
+                .expect("group should split");
         }
-        assert_eq!(groups, numbered(&[&[1, 2], &[3], &[4], &[5]]));
+        assert_eq!(groups, store_groups(&[&[1, 2], &[3], &[4], &[5]]));
     }
 
     #[test]
     fn isolated_store_cannot_be_isolated_again() {
-        let state = cut(&[&[2], &[1, 3, 4, 5]]);
-        let way = |store| {
+        let state = partitioned_page(&[&[2], &[1, 3, 4, 5]]);
+        let isolate = |store| {
             state
                 .command(commands::ISOLATE.on(StoreId::new(store)))
                 .availability
         };
-        assert_eq!(way(2), Err(DisabledReason::Alone));
+        assert_eq!(isolate(2), Err(DisabledReason::AlreadyIsolated));
         assert_eq!(
-            way(1),
+            isolate(1),
             Ok(Msg::Network(NetworkMsg::Isolate(StoreId::new(1))))
         );
     }
 
     #[test]
     fn second_partition_preserves_first() {
-        let mut state = cut(&[&[1, 2], &[3, 4, 5]]);
+        let mut state = partitioned_page(&[&[1, 2], &[3, 4, 5]]);
         state.partition.far_side = [1, 3].map(StoreId::new).into();
-        let groups = numbered(&[&[2], &[1], &[4, 5], &[3]]);
+        let groups = store_groups(&[&[2], &[1], &[4, 5], &[3]]);
         assert_eq!(state.partition_groups(), Some(groups));
         state.partition.far_side = [1, 2].map(StoreId::new).into();
         assert_eq!(state.partition_groups(), None);
@@ -120,7 +120,7 @@ mod tests {
 
     #[test]
     fn partition_tool_requires_open_cluster() {
-        let mut state = cut(&[]);
+        let mut state = partitioned_page(&[]);
         let press = KeyPress {
             key: "p".to_owned(),
             modified: false,
@@ -129,8 +129,8 @@ mod tests {
             focus: Focus::Page,
         };
         let partition = Some(Msg::Network(NetworkMsg::SelectTool(Tool::Partition)));
-        assert_eq!(shortcuts::meaning(&press, &state), partition);
+        assert_eq!(shortcuts::msg_for_key(&press, &state), partition);
         state.phase = Phase::Opening;
-        assert_eq!(shortcuts::meaning(&press, &state), None);
+        assert_eq!(shortcuts::msg_for_key(&press, &state), None);
     }
 }

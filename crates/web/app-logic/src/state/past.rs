@@ -2,7 +2,7 @@
 
 use std::{cmp::Ordering, rc::Rc};
 
-use protocol::{AskId, Goal};
+use protocol::{Goal, RequestId};
 use types::{frame::Frame, settings::Settings, time::VirtualTime, verdict::Violation};
 
 use super::{Purpose, State, feed::Feed, ring::Ring, timeline::Timeline};
@@ -37,7 +37,7 @@ pub struct Past {
     /// Whether the live run continues when the user returns to the present.
     pub(crate) resumes: bool,
     /// The pending seek request.
-    pub(crate) asked: Option<AskId>,
+    pub(crate) pending_seek: Option<RequestId>,
     /// The next seek target. Only the latest one is kept.
     pub(crate) next: Option<Goal>,
     /// The page's own run, saved while a recording is shown.
@@ -65,7 +65,7 @@ impl Past {
 impl State {
     /// Whether a recording or a prepared run is being played.
     #[must_use]
-    pub fn plays_past(&self) -> bool {
+    pub fn is_playing_recording(&self) -> bool {
         self.past
             .as_ref()
             .is_some_and(|past| past.played_ms.is_some())
@@ -116,18 +116,18 @@ impl State {
         let mut settings = self.frame.as_ref()?.settings;
         let timeout_ms = settings.election_ticks * settings.tick_ms;
         if self.shows_recording() && timeout_ms > SLOW_ELECTION_MS {
-            let usual = Settings::default();
-            settings.election_ticks = usual.election_ticks;
-            settings.client_timeout_ms = usual.client_timeout_ms;
+            let defaults = Settings::default();
+            settings.election_ticks = defaults.election_ticks;
+            settings.client_timeout_ms = defaults.client_timeout_ms;
         }
         Some(settings)
     }
 
     /// Whether a scene is shown that compares logs.
     #[must_use]
-    pub fn is_about_logs(&self) -> bool {
-        let is_it = |scene| ["longest-log", "figure-7", "figure-8"].contains(&scene);
-        self.shows_recording() && self.scene.is_some_and(is_it)
+    pub fn is_log_scene(&self) -> bool {
+        let compares_logs = |scene| ["longest-log", "figure-7", "figure-8"].contains(&scene);
+        self.shows_recording() && self.scene.is_some_and(compares_logs)
     }
 
     /// Whether the dock is collapsed. In a short window it is collapsed by default, unless the
@@ -135,7 +135,7 @@ impl State {
     #[must_use]
     pub fn is_folded(&self) -> bool {
         let lesson = self.lessons.open.as_ref();
-        let needs_logs = self.is_about_logs() || lesson.is_some_and(|view| view.lesson.logs);
+        let needs_logs = self.is_log_scene() || lesson.is_some_and(|view| view.lesson.logs);
         let is_low = self.window.low && !needs_logs;
         self.dock.folded.unwrap_or(is_low)
     }
@@ -152,12 +152,14 @@ impl State {
     pub fn is_opening_run(&self) -> bool {
         self.queries
             .values()
-            .any(|purpose| *purpose == Purpose::Film)
+            .any(|purpose| *purpose == Purpose::OpenRun)
     }
 
     /// Whether a seek is pending.
     #[must_use]
-    pub fn is_moving(&self) -> bool {
-        self.past.as_ref().is_some_and(|past| past.asked.is_some())
+    pub fn is_seeking(&self) -> bool {
+        self.past
+            .as_ref()
+            .is_some_and(|past| past.pending_seek.is_some())
     }
 }

@@ -1,10 +1,10 @@
 //! Actions that the page has sent and that no frame shows yet. If the user presses two keys
 //! quickly, the second one must apply to the result of the first.
 
-use protocol::{AskId, Run};
+use protocol::{RequestId, Run};
 use types::{
     action::Action,
-    frame::{Life, StoreFrame},
+    frame::{ProcessStatus, StoreFrame},
     id::StoreId,
     settings::{SettingSpec, Settings},
 };
@@ -14,7 +14,7 @@ use crate::state::{Phase, State};
 /// An action that the conductor has not acknowledged, or that was applied after the latest frame.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct PendingAction {
-    pub(crate) ask: AskId,
+    pub(crate) request_id: RequestId,
     action: Action,
     is_done: bool,
 }
@@ -29,7 +29,7 @@ pub(crate) struct PendingSpeed {
 }
 
 impl State {
-    pub(crate) fn note_run(&mut self, run: Run) {
+    pub(crate) fn set_pending_speed(&mut self, run: Run) {
         match run {
             Run::Play | Run::Until(_) => self.pending_speed.running = Some(true),
             Run::Pause => self.pending_speed.running = Some(false),
@@ -54,7 +54,10 @@ impl State {
     #[must_use]
     pub fn speed(&self) -> u32 {
         let chosen = self.past.as_ref().and_then(|past| past.speed);
-        let shown = self.frame.as_ref().map(|frame| frame.pace.asked_permille);
+        let shown = self
+            .frame
+            .as_ref()
+            .map(|frame| frame.pace.requested_permille);
         let shown = chosen.or(shown);
         self.pending_speed.permille.or(shown).unwrap_or(1_000)
     }
@@ -66,29 +69,29 @@ impl State {
         }
     }
 
-    pub(crate) fn add_pending(&mut self, ask: AskId, action: &Action) {
+    pub(crate) fn add_pending(&mut self, id: RequestId, action: &Action) {
         let (action, is_done) = (action.clone(), false);
         self.pending_actions.push(PendingAction {
-            ask,
+            request_id: id,
             action,
             is_done,
         });
     }
 
     /// Handles the conductor's response to an action. The next frame shows its result.
-    pub(crate) fn acknowledge(&mut self, ask: AskId, is_taken: bool) {
+    pub(crate) fn acknowledge(&mut self, id: RequestId, is_accepted: bool) {
         self.pending_actions
-            .retain(|order| is_taken || order.ask != ask);
-        let answered = self
+            .retain(|pending| is_accepted || pending.request_id != id);
+        let matching = self
             .pending_actions
             .iter_mut()
-            .filter(|order| order.ask == ask);
-        answered.for_each(|order| order.is_done = true);
+            .filter(|pending| pending.request_id == id);
+        matching.for_each(|pending| pending.is_done = true);
     }
 
     /// Drops the pending actions that a new frame reflects.
     pub(crate) fn drop_applied(&mut self) {
-        self.pending_actions.retain(|order| !order.is_done);
+        self.pending_actions.retain(|pending| !pending.is_done);
         self.age_pending_speed();
     }
 
@@ -97,15 +100,15 @@ impl State {
         self.pending_actions
             .iter()
             .rev()
-            .find_map(|order| read(&order.action))
+            .find_map(|pending| read(&pending.action))
     }
 
     /// The process state of a store or the scheduler, or `None` if it does not exist. A machine
     /// that is late only briefly counts as running.
     #[must_use]
-    pub fn process_state(&self, machine: StoreId) -> Option<Life> {
+    pub fn process_state(&self, machine: StoreId) -> Option<ProcessStatus> {
         // In a student's cluster, the first server has the same id as the scheduler.
-        let life = match self.store(machine) {
+        let status = match self.store(machine) {
             Some(store) => &store.life,
             None => self.scheduler().filter(|_| machine == StoreId::SCHEDULER)?,
         };
@@ -113,35 +116,35 @@ impl State {
             .late_stores
             .get(&machine)
             .is_some_and(|late| late.is_shown);
-        let life = match life {
-            Life::Late if !is_late => &Life::Up,
-            life => life,
+        let status = match status {
+            ProcessStatus::Late if !is_late => &ProcessStatus::Up,
+            status => status,
         };
-        let ordered = self.pending(|action| match action {
-            Action::Crash { store } if *store == machine => Some(Life::Crashed),
-            Action::Start { store } if *store == machine => Some(Life::Starting),
-            Action::Pause { store } if *store == machine => Some(Life::Paused),
-            Action::Resume { store } if *store == machine => Some(Life::Up),
+        let pending = self.pending(|action| match action {
+            Action::Crash { store } if *store == machine => Some(ProcessStatus::Crashed),
+            Action::Start { store } if *store == machine => Some(ProcessStatus::Starting),
+            Action::Pause { store } if *store == machine => Some(ProcessStatus::Paused),
+            Action::Resume { store } if *store == machine => Some(ProcessStatus::Up),
             _ => None,
         });
-        Some(ordered.unwrap_or_else(|| life.clone()))
+        Some(pending.unwrap_or_else(|| status.clone()))
     }
 
     /// The name of the bug injected into a store, if any.
     #[must_use]
     pub fn injected_bug<'a>(&'a self, shown: &'a StoreFrame) -> Option<&'a str> {
-        let ordered = self.pending(|action| match action {
+        let pending = self.pending(|action| match action {
             Action::Rule { store, name } if *store == shown.id => Some(name.as_deref()),
             _ => None,
         });
-        ordered.unwrap_or(shown.rules.as_deref())
+        pending.unwrap_or(shown.rules.as_deref())
     }
 
     /// `settings` with the changes that are still pending.
     pub(crate) fn with_pending(&self, mut settings: Settings) -> Settings {
-        for order in &self.pending_actions {
-            if let Action::Set { name, value } = &order.action
-                && let Ok(spec) = SettingSpec::named(name)
+        for pending in &self.pending_actions {
+            if let Action::Set { name, value } = &pending.action
+                && let Ok(spec) = SettingSpec::by_name(name)
             {
                 // The cluster refuses values out of range, so they are ignored here, too.
                 let _ = spec.set(&mut settings, *value);

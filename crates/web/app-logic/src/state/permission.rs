@@ -19,7 +19,9 @@ impl Options {
     #[must_use]
     pub fn allow(&self) -> Option<String> {
         let allowed = self.allowed.as_ref()?;
-        let names = PERMISSIONS.iter().filter(|(_, one)| allowed.contains(one));
+        let names = PERMISSIONS
+            .iter()
+            .filter(|(_, permission)| allowed.contains(permission));
         let names: Vec<&str> = names.map(|(name, _)| *name).collect();
         Some(match names.is_empty() {
             true => NONE.to_owned(),
@@ -45,7 +47,7 @@ mod tests {
     use crate::{
         commands::{
             self, DisabledReason,
-            tests::{actions, acts, page},
+            tests::{actions, dispatch_actions, open_page},
         },
         state::{PageNotice, setup::Setup, tests::frame},
         update::{ClusterMsg, Effect, Event, Msg},
@@ -53,25 +55,28 @@ mod tests {
 
     const STORE: StoreId = StoreId::new(1);
 
-    fn limited(allowed: &[Permission]) -> State {
-        let mut state = page(frame(1_000));
+    fn page_allowing(allowed: &[Permission]) -> State {
+        let mut state = open_page(frame(1_000));
         state.setup.options.allowed = Some(allowed.to_vec());
         state
     }
 
     #[test]
     fn disallowed_actions_are_rejected() {
-        let mut state = limited(&[Permission::Crash]);
+        let mut state = page_allowing(&[Permission::Crash]);
         let (crash, pause) = (
             Action::Crash { store: STORE },
             Action::Pause { store: STORE },
         );
-        assert_eq!(acts(&mut state, Msg::Act(pause)), []);
+        assert_eq!(dispatch_actions(&mut state, Msg::Act(pause)), []);
         assert_eq!(
-            state.notices.last().map(|one| &one.what),
+            state.notices.last().map(|notice| &notice.what),
             Some(&PageNotice::NotAllowed)
         );
-        assert_eq!(acts(&mut state, Msg::Act(crash.clone())), [crash]);
+        assert_eq!(
+            dispatch_actions(&mut state, Msg::Act(crash.clone())),
+            [crash]
+        );
         let start = Msg::Cluster(ClusterMsg::Start);
         state.forms.keeps_cluster = false;
         assert_eq!(state.update(Event::Msg(start), 0.0), []);
@@ -80,16 +85,16 @@ mod tests {
     #[test]
     fn command_permission_matches_its_actions() {
         let mut frame = frame(1_000);
-        frame.scheduler = Some(types::frame::Life::Up);
-        frame.stores[1].life = types::frame::Life::Crashed;
-        let state = page(frame);
+        frame.scheduler = Some(types::frame::ProcessStatus::Up);
+        frame.stores[1].life = types::frame::ProcessStatus::Crashed;
+        let state = open_page(frame);
         let mut count = 0;
         for command in state.commands(&[STORE, StoreId::new(2)]) {
             // Skip confirmation dialogs.
             let Ok(msg) = state.confirmed(command) else {
                 continue;
             };
-            for action in acts(&mut state.clone(), msg) {
+            for action in dispatch_actions(&mut state.clone(), msg) {
                 assert_eq!(
                     command.allowed_by(),
                     Some(action.permission()),
@@ -103,7 +108,7 @@ mod tests {
 
     #[test]
     fn disallowed_commands_are_disabled() {
-        let state = limited(&[Permission::Crash]);
+        let state = page_allowing(&[Permission::Crash]);
         let refusal = Err(DisabledReason::NotAllowed);
         assert!(state.availability(commands::CRASH.on(STORE)).is_ok());
         assert_eq!(state.availability(commands::PAUSE.on(STORE)), refusal);
@@ -119,15 +124,18 @@ mod tests {
 
     #[test]
     fn host_page_has_same_permissions_as_reader() {
-        let mut state = limited(&[Permission::Crash]);
-        let mut ask = |action: Action| {
+        let mut state = page_allowing(&[Permission::Crash]);
+        let mut request = |action: Action| {
             let result = Ok(vec![action]);
-            state.update(Event::Lesson(FromLesson::Line { ask: 7, result }), 0.0)
+            state.update(Event::Lesson(FromLesson::Line { id: 7, result }), 0.0)
         };
-        let refused = ask(Action::Pause { store: STORE });
-        assert_eq!(refused, [Effect::TellRefusal(7, PageNotice::NotAllowed)]);
+        let refused = request(Action::Pause { store: STORE });
+        assert_eq!(
+            refused,
+            [Effect::RejectHostRequest(7, PageNotice::NotAllowed)]
+        );
         let crash = Action::Crash { store: STORE };
-        assert_eq!(actions(&ask(crash.clone())), [crash]);
+        assert_eq!(actions(&request(crash.clone())), [crash]);
     }
 
     #[test]
@@ -145,12 +153,12 @@ mod tests {
 
     #[test]
     fn allow_parameter_is_parsed() {
-        let read = |text: &str| Setup::from_pairs([("allow".to_owned(), text.to_owned())]);
-        let setup = read("restart crash");
+        let parse = |text: &str| Setup::from_pairs([("allow".to_owned(), text.to_owned())]);
+        let setup = parse("restart crash");
         assert_eq!(setup.options.allow().as_deref(), Some("crash+restart"));
-        assert_eq!(read("none").options.allowed, Some(Vec::new()));
+        assert_eq!(parse("none").options.allowed, Some(Vec::new()));
         assert_eq!(Setup::default().options.allow(), None);
         // A misspelled name is an error, so it never grants extra permissions.
-        assert_eq!(read("crash restrat").errors.len(), 1);
+        assert_eq!(parse("crash restrat").errors.len(), 1);
     }
 }

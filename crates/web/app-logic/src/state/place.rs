@@ -151,7 +151,7 @@ impl State {
             selected: self.selected,
             is_presenting: self.presenter.on,
             is_paused,
-            speed: own.pace.asked_permille,
+            speed: own.pace.requested_permille,
             region: own.region.id,
             now: own.now,
             moment: (is_paused || recording.is_some()).then_some(moment),

@@ -23,9 +23,9 @@ pub enum Present {
     Leave,
     /// Goes to the next headline. After the latest one, runs until another appears.
     Next,
-    /// Goes to the previous headline. In a playlist, `Next` and `Before` continue into the adjacent
-    /// chapter.
-    Before,
+    /// Goes to the previous headline. In a playlist, `Next` and `Previous` continue into the
+    /// adjacent chapter.
+    Previous,
     /// Goes to a chapter of the playlist, counted from 0.
     Chapter(usize),
 }
@@ -39,13 +39,13 @@ pub struct Presenter {
 }
 
 /// Minimum stage width for cards beside the stores, in pixels.
-const NARROW: f64 = 560.0;
+const MIN_WIDE_STAGE: f64 = 560.0;
 
 impl State {
     /// Whether the stage uses the phone layout. The presenter view keeps its own layout on phones.
     #[must_use]
     pub fn is_stage_small(&self) -> bool {
-        self.window.small || self.presenter.on && self.window.stage.0 < NARROW
+        self.window.small || self.presenter.on && self.window.stage.0 < MIN_WIDE_STAGE
     }
 
     /// The events that are important enough for a large sentence, newest first.
@@ -57,7 +57,7 @@ impl State {
             {
                 false
             }
-            What::Action(_) | What::Ways { .. } => true,
+            What::Action(_) | What::Links { .. } => true,
             What::Fact(fact) => self.is_headline(&fact.fact.body),
             What::Late(_) | What::Skipped(_) => false,
         })

@@ -2,7 +2,7 @@
 
 use types::{
     action::Action,
-    frame::{Life, RegionFrame},
+    frame::{ProcessStatus, RegionFrame},
     id::{PeerId, RegionId, StoreId},
     store::Region,
 };
@@ -28,7 +28,7 @@ impl State {
     #[must_use]
     pub fn region_class(&self, region: RegionId) -> &'static str {
         let all = self.frame.iter().flat_map(|frame| &frame.regions);
-        region_class(all.map(|one| one.region.id), region)
+        region_class(all.map(|entry| entry.region.id), region)
     }
 
     /// Whether the region that is shown has a peer on `store`. The peer may not exist there yet.
@@ -39,10 +39,10 @@ impl State {
     }
 
     /// The region that is shown, as its leader reported it to the scheduler.
-    pub(crate) fn reported(&self) -> Option<&RegionFrame> {
+    pub(crate) fn reported_region(&self) -> Option<&RegionFrame> {
         let frame = self.frame.as_ref()?;
         let mut all = frame.regions.iter();
-        all.find(|one| one.region.id == frame.region.id)
+        all.find(|entry| entry.region.id == frame.region.id)
     }
 
     /// Whether the peer on `store` is a learner in the region that is shown.
@@ -55,27 +55,30 @@ impl State {
     /// The learners of the region that is shown.
     #[must_use]
     pub fn learners(&self) -> &[PeerId] {
-        self.reported().map_or(&[], |one| &one.learners)
+        self.reported_region().map_or(&[], |entry| &entry.learners)
     }
 
     /// The next or previous region in key order, or `None` at either end.
     #[must_use]
-    pub fn region_beside(&self, behind: bool) -> Option<RegionId> {
+    pub fn adjacent_region(&self, next: bool) -> Option<RegionId> {
         let frame = self.frame.as_ref()?;
         let is_shown = |id: RegionId| id == frame.region.id;
-        let at = frame.regions.iter().position(|one| is_shown(one.region.id));
+        let at = frame
+            .regions
+            .iter()
+            .position(|entry| is_shown(entry.region.id));
         let at = at?;
-        let beside = if behind {
+        let adjacent = if next {
             at.checked_add(1)
         } else {
             at.checked_sub(1)
         };
-        frame.regions.get(beside?).map(|one| one.region.id)
+        frame.regions.get(adjacent?).map(|entry| entry.region.id)
     }
 
     /// The scheduler's process state, or `None` if there is no scheduler.
     #[must_use]
-    pub fn scheduler(&self) -> Option<&Life> {
+    pub fn scheduler(&self) -> Option<&ProcessStatus> {
         self.frame.as_ref()?.scheduler.as_ref()
     }
 
@@ -88,23 +91,23 @@ impl State {
     /// The blocked links, from sender to receiver.
     #[must_use]
     pub fn blocked(&self) -> &[(StoreId, StoreId)] {
-        let ordered = self.pending(|action| match action {
+        let pending = self.pending(|action| match action {
             Action::Block { ways } => Some(ways.as_slice()),
             Action::Heal => Some(&[]),
             _ => None,
         });
         let shown = || self.frame.as_ref().map_or(&[][..], |frame| &frame.blocked);
-        ordered.unwrap_or_else(shown)
+        pending.unwrap_or_else(shown)
     }
 
     /// Whether every link between the scheduler and the stores is blocked.
     #[must_use]
     pub fn is_scheduler_cut(&self) -> bool {
         let blocked = self.blocked();
-        self.scheduler().is_some() && self.scheduler_ways().all(|way| blocked.contains(&way))
+        self.scheduler().is_some() && self.scheduler_links().all(|way| blocked.contains(&way))
     }
 
-    pub(crate) fn scheduler_ways(&self) -> impl Iterator<Item = (StoreId, StoreId)> {
+    pub(crate) fn scheduler_links(&self) -> impl Iterator<Item = (StoreId, StoreId)> {
         let both = |store| [(store, StoreId::SCHEDULER), (StoreId::SCHEDULER, store)];
         self.stores().into_iter().flat_map(both)
     }

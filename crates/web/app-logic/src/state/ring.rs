@@ -7,12 +7,12 @@ use types::sorted::SortedMap;
 pub struct Ring {
     order: Vec<StoreId>,
     /// The stores that are gone, each with the store that replaced it.
-    gone: SortedMap<StoreId, StoreId>,
+    replaced_by: SortedMap<StoreId, StoreId>,
 }
 
 impl Ring {
     /// Updates the ring to the current set of stores.
-    pub fn take(&mut self, stores: &[StoreId]) {
+    pub fn sync(&mut self, stores: &[StoreId]) {
         if self.order.is_empty() {
             // The ids of the first stores start at 1.
             self.order = (1..=stores.len() as u64).map(StoreId::new).collect();
@@ -20,17 +20,17 @@ impl Ring {
         let order = &self.order;
         let new = stores.iter().filter(|store| !order.contains(store));
         let mut new: Vec<StoreId> = new.copied().rev().collect();
-        for place in &mut self.order {
-            if !stores.contains(place)
+        for slot in &mut self.order {
+            if !stores.contains(slot)
                 && let Some(next) = new.pop()
             {
-                self.gone.values_mut().for_each(|successor| {
-                    if *successor == *place {
+                self.replaced_by.values_mut().for_each(|successor| {
+                    if *successor == *slot {
                         *successor = next;
                     }
                 });
-                self.gone.insert(*place, next);
-                *place = next;
+                self.replaced_by.insert(*slot, next);
+                *slot = next;
             }
         }
         self.order.retain(|store| stores.contains(store));
@@ -46,8 +46,8 @@ impl Ring {
     /// The store that replaced a store that is gone. If the page missed the change, this is the
     /// newest store.
     #[must_use]
-    pub fn place_of(&self, gone: StoreId) -> Option<StoreId> {
-        let successor = self.gone.get(&gone);
+    pub fn successor_of(&self, removed: StoreId) -> Option<StoreId> {
+        let successor = self.replaced_by.get(&removed);
         successor.or_else(|| self.order.iter().max()).copied()
     }
 }
@@ -69,28 +69,28 @@ mod tests {
             ([2, 4, 5, 6, 7], [7, 2, 6, 4, 5]),
             ([2, 4, 5, 7, 8], [7, 2, 8, 4, 5]),
         ] {
-            ring.take(&ids(&stores));
+            ring.sync(&ids(&stores));
             assert_eq!(ring.order(), ids(&order));
         }
-        let successor = |id| ring.place_of(StoreId::new(id)).map(StoreId::get);
+        let successor = |id| ring.successor_of(StoreId::new(id)).map(StoreId::get);
         assert_eq!([3, 6, 1].map(successor), [Some(8), Some(8), Some(7)]);
     }
 
     #[test]
     fn new_ring_infers_position_of_wiped_store() {
         let mut ring = Ring::default();
-        ring.take(&ids(&[1, 2, 4, 5, 6]));
+        ring.sync(&ids(&[1, 2, 4, 5, 6]));
         assert_eq!(ring.order(), ids(&[1, 2, 6, 4, 5]));
-        assert_eq!(ring.place_of(StoreId::new(3)), Some(StoreId::new(6)));
+        assert_eq!(ring.successor_of(StoreId::new(3)), Some(StoreId::new(6)));
     }
 
     #[test]
     fn added_store_goes_last_and_removal_closes_gap() {
         let mut ring = Ring::default();
-        ring.take(&ids(&[1, 2, 3]));
-        ring.take(&ids(&[1, 2, 3, 4]));
+        ring.sync(&ids(&[1, 2, 3]));
+        ring.sync(&ids(&[1, 2, 3, 4]));
         assert_eq!(ring.order(), ids(&[1, 2, 3, 4]));
-        ring.take(&ids(&[1, 3, 4]));
+        ring.sync(&ids(&[1, 3, 4]));
         assert_eq!(ring.order(), ids(&[1, 3, 4]));
     }
 }

@@ -11,16 +11,16 @@ pub struct Search {
 /// Scores `text` against the query: the number of words that match only inside a word, so lower is
 /// better. Returns `None` if a word is missing.
 #[must_use]
-pub fn fit(typed: &str, text: &str) -> Option<usize> {
+pub fn match_score(query: &str, text: &str) -> Option<usize> {
     let text = text.to_ascii_lowercase();
-    let begins = |word: &str| {
-        let mut places = text.match_indices(word);
-        places.any(|(at, _)| !text[..at].ends_with(char::is_alphanumeric))
+    let starts_word = |word: &str| {
+        let mut matches = text.match_indices(word);
+        matches.any(|(at, _)| !text[..at].ends_with(char::is_alphanumeric))
     };
-    let typed = typed.to_ascii_lowercase();
-    typed.split_whitespace().try_fold(0, |misses, word| {
-        let is_there = text.contains(word);
-        is_there.then(|| misses + usize::from(!begins(word)))
+    let query = query.to_ascii_lowercase();
+    query.split_whitespace().try_fold(0, |misses, word| {
+        let is_found = text.contains(word);
+        is_found.then(|| misses + usize::from(!starts_word(word)))
     })
 }
 
@@ -30,11 +30,11 @@ mod tests {
 
     #[test]
     fn all_words_must_match_and_prefixes_rank_first() {
-        assert_eq!(fit("snap", "Send a snapshot S2"), Some(0));
-        assert_eq!(fit("s2 SEND", "Send a snapshot S2"), Some(0));
-        assert_eq!(fit("shot", "Send a snapshot S2"), Some(1));
-        assert_eq!(fit("snap s3", "Send a snapshot S2"), None);
-        assert_eq!(fit("", "Send"), Some(0));
-        assert_eq!(fit("宕", "让它宕机 S1"), Some(1));
+        assert_eq!(match_score("snap", "Send a snapshot S2"), Some(0));
+        assert_eq!(match_score("s2 SEND", "Send a snapshot S2"), Some(0));
+        assert_eq!(match_score("shot", "Send a snapshot S2"), Some(1));
+        assert_eq!(match_score("snap s3", "Send a snapshot S2"), None);
+        assert_eq!(match_score("", "Send"), Some(0));
+        assert_eq!(match_score("宕", "让它宕机 S1"), Some(1));
     }
 }

@@ -95,17 +95,17 @@ mod tests {
     use super::*;
     use crate::i18n::{Locale, english};
 
-    fn row(words: &Locale, name: &str) -> String {
-        let spec = SettingSpec::named(name).expect("a setting");
+    fn table_row(locale: &Locale, name: &str) -> String {
+        let spec = SettingSpec::by_name(name).expect("a setting");
         let values = match spec.names() {
             [] => format!("{} to {} {}", spec.min(), spec.max(), spec.unit()),
             names => names.join(", "),
         };
         format!(
             "| `{name}` | {} | {} | {} | {} |\n",
-            words.t(&format!("settings-{}", name.replace('_', "-"))),
+            locale.t(&format!("settings-{}", name.replace('_', "-"))),
             values.trim_end(),
-            spec.text(spec.get(&Settings::default())),
+            spec.format(spec.get(&Settings::default())),
             if spec.scope == Scope::Live {
                 "yes"
             } else {
@@ -116,19 +116,23 @@ mod tests {
 
     #[test]
     fn docs_list_every_setting() {
-        const HEAD: &str = "| Name | Description | Values | Default | Changeable at runtime |\n\
+        const TABLE_HEADER: &str = "| Name | Description | Values | Default | Changeable at runtime |\n\
             | --- | --- | --- | --- | --- |\n";
-        let mut words = english();
-        words.add(include_str!("../../../../../www/locales/more.en.ftl"));
-        let mut wanted = format!("{HEAD}{}{}", row(&words, "stores"), row(&words, "preset"));
+        let mut locale = english();
+        locale.add(include_str!("../../../../../www/locales/more.en.ftl"));
+        let mut expected = format!(
+            "{TABLE_HEADER}{}{}",
+            table_row(&locale, "stores"),
+            table_row(&locale, "preset")
+        );
         for group in GROUPS {
-            wanted += &format!("\n## {}\n\n{HEAD}", words.t(group.title));
-            wanted.extend(group.settings.iter().map(|name| row(&words, name)));
+            expected += &format!("\n## {}\n\n{TABLE_HEADER}", locale.t(group.title));
+            expected.extend(group.settings.iter().map(|name| table_row(&locale, name)));
         }
         let manual = include_str!("../../../../../docs/reference/settings.md");
         assert!(
-            manual.ends_with(&wanted),
-            "docs/reference/settings.md must end with:\n\n{wanted}"
+            manual.ends_with(&expected),
+            "docs/reference/settings.md must end with:\n\n{expected}"
         );
     }
 

@@ -18,12 +18,12 @@ impl SettingsForm {
 
     /// Whether the user typed something for a setting.
     #[must_use]
-    pub fn names(&self, name: &str) -> bool {
+    pub fn is_edited(&self, name: &str) -> bool {
         self.touched.iter().any(|(other, _)| other == name)
     }
 
     /// Discards what the user typed for a setting.
-    pub fn drop(&mut self, name: &str) {
+    pub fn discard(&mut self, name: &str) {
         self.touched.retain(|(other, _)| other != name);
     }
 
@@ -40,10 +40,10 @@ impl SettingsForm {
         let typed = self.touched.iter().find(|(other, _)| other == name);
         match typed {
             Some((_, text)) => text.clone(),
-            None => SettingSpec::named(name)
+            None => SettingSpec::by_name(name)
                 .ok()
                 .zip(settings.get(name))
-                .map(|(spec, value)| spec.text(value))
+                .map(|(spec, value)| spec.format(value))
                 .unwrap_or_default(),
         }
     }

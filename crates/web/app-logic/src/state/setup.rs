@@ -1,6 +1,6 @@
 //! Parses and builds the page's URL parameters.
 
-use protocol::{BadClusterName, ClusterName, NEW_CLUSTER, OtherRun};
+use protocol::{ClusterName, InvalidClusterName, NEW_CLUSTER, OtherRun};
 use types::settings::{SettingError, SettingSpec, Settings, TABLE};
 
 use crate::{
@@ -23,7 +23,7 @@ pub struct Setup {
     /// The settings for a new cluster.
     pub settings: Settings,
     /// The names of the settings given in the URL.
-    pub asked: Vec<&'static str>,
+    pub url_settings: Vec<&'static str>,
     /// Whether the page is embedded in another one. An embed has a reduced layout and its own
     /// cluster.
     pub embed: bool,
@@ -74,7 +74,7 @@ pub enum SetupError {
     /// A setting has an invalid value.
     Setting(SettingError),
     /// The parameter is unknown, but resembles a known one.
-    Misspelt {
+    Misspelled {
         name: String,
         /// The known parameter that it resembles.
         meant: &'static str,
@@ -88,9 +88,9 @@ pub enum SetupError {
         choices: String,
     },
     /// A duplicate parameter.
-    Twice(String),
+    Duplicate(String),
     /// The first parameter has no effect without the second one.
-    Without(&'static str, &'static str),
+    Requires(&'static str, &'static str),
     /// The parameter opens another run beside the cluster, and an embed has only one.
     NotEmbedded(&'static str),
 }
@@ -104,7 +104,7 @@ impl Default for Setup {
 /// The cluster to open if the URL names none.
 pub const DEFAULT_CLUSTER: &str = "default";
 /// Parameters that are neither settings nor embed options.
-const OWN: [&str; 10] = [
+const PAGE_PARAMETERS: [&str; 10] = [
     "bug",
     "cluster",
     "embed",
@@ -124,8 +124,8 @@ impl Setup {
         let mut setup = Self {
             cluster: named.clone(),
             named,
-            settings: usual(),
-            asked: Vec::new(),
+            settings: default_settings(),
+            url_settings: Vec::new(),
             embed: false,
             options: Options::default(),
             simulated: None,
@@ -156,48 +156,48 @@ impl Setup {
                     Ok(cluster) => setup.named = cluster,
                     Err(error) => setup.errors.push(SetupError::Cluster(error.text)),
                 },
-                "embed" => setup.embed = setup.switch(&name, &text),
+                "embed" => setup.embed = setup.parse_flag(&name, &text),
                 "disks" => {
-                    setup.simulated = setup.choice(&name, &text, simulated, "real, simulated");
+                    setup.simulated = setup.parse(&name, &text, parse_disks, "real, simulated");
                 }
                 "lesson" => {
-                    setup.lesson = setup.choice(&name, &text, lesson_id, "three-of-five, …");
+                    setup.lesson = setup.parse(&name, &text, parse_lesson_id, "three-of-five, …");
                 }
                 "step" => {
                     let number = |text: &str| text.parse::<usize>().ok()?.checked_sub(1);
-                    setup.step = setup.choice(&name, &text, number, "1, 2, …").unwrap_or(0);
+                    setup.step = setup.parse(&name, &text, number, "1, 2, …").unwrap_or(0);
                 }
                 "test" => setup.test = Some(clip(&text, 80)),
-                "bug" => setup.bug = setup.choice(&name, &text, bug_name, "half_commits, …"),
+                "bug" => setup.bug = setup.parse(&name, &text, parse_bug_name, "half_commits, …"),
                 "own_raft" if text == "lesson" => {
                     (setup.own_raft, setup.own_raft_lesson) = (true, true);
                 }
-                "own_raft" => setup.own_raft = setup.switch(&name, &text),
-                "new" => setup.is_new = setup.switch(&name, &text),
-                "take_over" => setup.take_over = setup.switch(&name, &text),
-                "welcome" => setup.welcome = Some(setup.switch(&name, &text)),
-                "hooks" => setup.hooks = setup.switch(&name, &text),
-                "lang" => setup.lang = setup.choice(&name, &text, Lang::tagged, "en, zh"),
-                _ if setup.take_option(&name, &text) => {}
-                _ => setup.setting(&mut settings, &name, &text),
+                "own_raft" => setup.own_raft = setup.parse_flag(&name, &text),
+                "new" => setup.is_new = setup.parse_flag(&name, &text),
+                "take_over" => setup.take_over = setup.parse_flag(&name, &text),
+                "welcome" => setup.welcome = Some(setup.parse_flag(&name, &text)),
+                "hooks" => setup.hooks = setup.parse_flag(&name, &text),
+                "lang" => setup.lang = setup.parse(&name, &text, Lang::from_tag, "en, zh"),
+                _ if setup.parse_option(&name, &text) => {}
+                _ => setup.parse_setting(&mut settings, &name, &text),
             }
         }
         setup.check_embed(&names);
-        setup.record_scene();
+        setup.play_scene_as_recording();
         match settings.validate() {
             Ok(settings) => setup.settings = settings,
             Err(error) => setup.errors.push(SetupError::Setting(error)),
         }
-        setup.cluster = setup.opens(&setup.named, setup.settings);
+        setup.cluster = setup.resolve_cluster(&setup.named, setup.settings);
         setup
     }
 
     /// The cluster that this kind of page opens for a URL with `cluster` and `settings`.
-    fn opens(&self, cluster: &ClusterName, settings: Settings) -> ClusterName {
+    fn resolve_cluster(&self, cluster: &ClusterName, settings: Settings) -> ClusterName {
         // Names with this prefix were already chosen by the conductor.
-        let is_chosen = cluster.as_str().starts_with(EMBED);
+        let is_chosen = cluster.as_str().starts_with(EMBED_PREFIX);
         match self.embed && !is_chosen {
-            true => embedded(cluster.as_str(), settings),
+            true => embed_cluster_name(cluster.as_str(), settings),
             false => cluster.clone(),
         }
     }
@@ -205,12 +205,12 @@ impl Setup {
     /// The name prefix for clusters that continue from a moment of this page.
     #[must_use]
     pub fn stem(&self) -> ClusterName {
-        let stem = if self.embed { EMBED } else { "cluster" };
+        let stem = if self.embed { EMBED_PREFIX } else { "cluster" };
         cluster_named(stem).unwrap_or_else(|error| panic!("{error}"))
     }
 
     /// A full page plays a scene as a recording and keeps its own cluster. An embed runs it live.
-    fn record_scene(&mut self) {
+    fn play_scene_as_recording(&mut self) {
         if !self.embed {
             let scene = self.options.scenario.take();
             self.run = scene.map(|scene| OtherRun::Scene(scene.to_owned()));
@@ -253,33 +253,33 @@ impl Setup {
         }
     }
 
-    fn setting(&mut self, settings: &mut Settings, name: &str, text: &str) {
-        match (SettingSpec::named(name), closest_parameter(name)) {
+    fn parse_setting(&mut self, settings: &mut Settings, name: &str, text: &str) {
+        match (SettingSpec::by_name(name), closest_parameter(name)) {
             (Ok(spec), _) => {
-                if !self.asked.contains(&spec.name) {
-                    self.asked.push(spec.name);
+                if !self.url_settings.contains(&spec.name) {
+                    self.url_settings.push(spec.name);
                 }
-                if let Err(error) = put(settings, name, text) {
+                if let Err(error) = set_setting(settings, name, text) {
                     self.errors.push(SetupError::Setting(error));
                 }
             }
             (Err(_), Some(meant)) => {
                 let name = clip(name, 80);
-                self.errors.push(SetupError::Misspelt { name, meant });
+                self.errors.push(SetupError::Misspelled { name, meant });
             }
             // Ignores parameters that other sites and their trackers add to links.
             (Err(_), None) => self.ignored.push(clip(name, 40)),
         }
     }
 
-    pub(super) fn choice<T>(
+    pub(super) fn parse<T>(
         &mut self,
         name: &str,
         text: &str,
-        read: impl Fn(&str) -> Option<T>,
+        parse: impl Fn(&str) -> Option<T>,
         choices: &'static str,
     ) -> Option<T> {
-        let value = read(text);
+        let value = parse(text);
         if value.is_none() {
             let (name, text) = (name.to_owned(), clip(text, 80));
             self.errors.push(SetupError::Choice {
@@ -291,13 +291,13 @@ impl Setup {
         value
     }
 
-    pub(super) fn switch(&mut self, name: &str, text: &str) -> bool {
-        let read = |text: &str| match text {
+    pub(super) fn parse_flag(&mut self, name: &str, text: &str) -> bool {
+        let parse = |text: &str| match text {
             "0" => Some(false),
             "1" => Some(true),
             _ => None,
         };
-        self.choice(name, text, read, "0, 1").unwrap_or(false)
+        self.parse(name, text, parse, "0, 1").unwrap_or(false)
     }
 
     /// The URL that opens `cluster` with `settings` in this kind of page. Omits invalid parameters.
@@ -305,25 +305,25 @@ impl Setup {
     pub fn url(&self, cluster: &ClusterName, settings: Settings) -> String {
         let mut text = url(cluster.as_str(), settings);
         let own_raft = if self.own_raft_lesson { "lesson" } else { "1" };
-        let own = [
+        let parameters = [
             ("embed", self.embed.then_some("1")),
-            ("disks", self.simulated.map(disks)),
+            ("disks", self.simulated.map(disks_value)),
             ("lang", self.lang.map(Lang::name)),
             ("theme", self.theme.map(Theme::name)),
             ("hooks", self.hooks.then_some("1")),
             ("own_raft", self.own_raft.then_some(own_raft)),
         ];
-        for (name, value) in own {
+        for (name, value) in parameters {
             if let Some(value) = value {
                 text.push_str(&format!("&{name}={value}"));
             }
         }
-        for (name, words) in [
+        for (name, value) in [
             ("allow", self.options.allow()),
             ("show", self.options.show()),
         ] {
-            if let Some(words) = words {
-                text.push_str(&format!("&{name}={words}"));
+            if let Some(value) = value {
+                text.push_str(&format!("&{name}={value}"));
             }
         }
         text
@@ -347,20 +347,20 @@ impl Setup {
 
     fn plain_url(&self, name: &str) -> String {
         let cluster = cluster_named(name).unwrap_or_else(|_| self.named.clone());
-        self.without_exercise().url(&cluster, usual())
+        self.without_exercise().url(&cluster, default_settings())
     }
 
     /// The URL that plays a course test.
     #[must_use]
     pub fn test_url(&self, name: &str) -> String {
-        format!("{}&test={name}", self.url(&self.named, usual()))
+        format!("{}&test={name}", self.url(&self.named, default_settings()))
     }
 
     /// The settings in the URL that differ from `in_force`, with their values from the URL.
     #[must_use]
     pub fn ignored_settings(&self, in_force: Settings) -> Vec<(&'static SettingSpec, u64)> {
-        let named = self.asked.iter().filter_map(|name| {
-            let spec = SettingSpec::named(name).ok()?;
+        let named = self.url_settings.iter().filter_map(|name| {
+            let spec = SettingSpec::by_name(name).ok()?;
             let value = self.settings.get(name)?;
             (in_force.get(name) != Some(value)).then_some((spec, value))
         });
@@ -370,14 +370,14 @@ impl Setup {
     /// A name for another cluster with the URL's settings. The same URL always yields the same
     /// name.
     #[must_use]
-    pub fn beside(&self) -> ClusterName {
+    pub fn alternate_name(&self) -> ClusterName {
         if self.is_new {
             return generated_name();
         }
         let text = url(self.named.as_str(), self.settings);
         let text = text.trim_start_matches("?cluster=");
-        let name = text.replace(|sign: char| !sign.is_ascii_alphanumeric(), "-");
-        cluster_named(&name).unwrap_or_else(|_| hashed("cluster", text))
+        let name = text.replace(|ch: char| !ch.is_ascii_alphanumeric(), "-");
+        cluster_named(&name).unwrap_or_else(|_| hashed_name("cluster", text))
     }
 
     /// Switches an embed to its next cluster because the current one is open elsewhere. Returns
@@ -404,7 +404,7 @@ impl Setup {
 }
 
 /// Parses the `disks` parameter: `true` for simulated, `None` for an unknown value.
-fn simulated(text: &str) -> Option<bool> {
+fn parse_disks(text: &str) -> Option<bool> {
     match text {
         "simulated" => Some(true),
         "real" => Some(false),
@@ -413,20 +413,20 @@ fn simulated(text: &str) -> Option<bool> {
 }
 
 /// The value of the parameter `disks`.
-const fn disks(is_simulated: bool) -> &'static str {
+const fn disks_value(is_simulated: bool) -> &'static str {
     if is_simulated { "simulated" } else { "real" }
 }
 
 /// Accepts a lesson URL or a valid id. The id becomes part of a file's URL.
-fn lesson_id(text: &str) -> Option<String> {
-    let is_plain = |sign: char| sign.is_ascii_lowercase() || sign == '-';
+fn parse_lesson_id(text: &str) -> Option<String> {
+    let is_plain = |ch: char| ch.is_ascii_lowercase() || ch == '-';
     let is_id = !text.is_empty() && text.chars().all(is_plain);
     (is_id || is_file(text)).then(|| text.to_owned())
 }
 
 /// Checks the syntax of a bug name. The symptom finder reports unknown names.
-fn bug_name(text: &str) -> Option<String> {
-    let is_plain = |sign: char| sign.is_ascii_lowercase() || sign == '_';
+fn parse_bug_name(text: &str) -> Option<String> {
+    let is_plain = |ch: char| ch.is_ascii_lowercase() || ch == '_';
     let is_name = !text.is_empty() && text.chars().all(is_plain);
     is_name.then(|| text.to_owned())
 }
@@ -435,16 +435,16 @@ fn bug_name(text: &str) -> Option<String> {
 const MAX_EMBED_SLOTS: u32 = 16;
 
 /// The name prefix of embed clusters.
-const EMBED: &str = "embed";
+const EMBED_PREFIX: &str = "embed";
 
 /// The cluster of an embed. Its own name keeps it apart from the clusters of tabs, and from embeds
 /// with other settings.
-fn embedded(cluster: &str, settings: Settings) -> ClusterName {
-    hashed(EMBED, &url(cluster, settings))
+fn embed_cluster_name(cluster: &str, settings: Settings) -> ClusterName {
+    hashed_name(EMBED_PREFIX, &url(cluster, settings))
 }
 
 /// A name made from `stem` and the hash of `text`.
-fn hashed(stem: &str, text: &str) -> ClusterName {
+fn hashed_name(stem: &str, text: &str) -> ClusterName {
     // FNV-1a is short and gives the same hash in every build.
     let hash = text.bytes().fold(0x811c_9dc5_u32, |hash, byte| {
         (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193)
@@ -455,39 +455,40 @@ fn hashed(stem: &str, text: &str) -> ClusterName {
 /// The parameter that `name` probably misspells.
 pub(super) fn closest_parameter(name: &str) -> Option<&'static str> {
     let plain = name.to_ascii_lowercase().replace('-', "_");
-    let known = TABLE.iter().map(|spec| spec.name).chain(OWN);
+    let known = TABLE.iter().map(|spec| spec.name).chain(PAGE_PARAMETERS);
     let known = known.chain(embed::PARAMETERS);
-    let slips = known.map(|known| (distance(&plain, known), known));
-    let (count, known) = slips.min_by_key(|(count, _)| *count)?;
+    let distances = known.map(|known| (edit_distance(&plain, known), known));
+    let (count, known) = distances.min_by_key(|(count, _)| *count)?;
     (count <= known.len() / 3).then_some(known)
 }
 
 /// The edit distance between two words, counting insertions, deletions, substitutions and adjacent
 /// transpositions.
-fn distance(one: &str, other: &str) -> usize {
-    let (one, other): (Vec<char>, Vec<char>) = (one.chars().collect(), other.chars().collect());
+fn edit_distance(source: &str, target: &str) -> usize {
+    let (source, target): (Vec<char>, Vec<char>) =
+        (source.chars().collect(), target.chars().collect());
     // Known names are short, so the start of a longer text is enough.
-    let one = &one[..one.len().min(100)];
-    let mut rows = vec![(0..=other.len()).collect::<Vec<usize>>()];
-    for (i, letter) in one.iter().enumerate() {
+    let source = &source[..source.len().min(100)];
+    let mut rows = vec![(0..=target.len()).collect::<Vec<usize>>()];
+    for (i, letter) in source.iter().enumerate() {
         let mut row = vec![i + 1];
-        for (j, wanted) in other.iter().enumerate() {
-            let replaced = rows[i][j] + usize::from(letter != wanted);
-            let mut least = replaced.min(rows[i][j + 1] + 1).min(row[j] + 1);
-            if i > 0 && j > 0 && one[i - 1] == *wanted && *letter == other[j - 1] {
-                least = least.min(rows[i - 1][j - 1] + 1);
+        for (j, expected) in target.iter().enumerate() {
+            let replaced = rows[i][j] + usize::from(letter != expected);
+            let mut best = replaced.min(rows[i][j + 1] + 1).min(row[j] + 1);
+            if i > 0 && j > 0 && source[i - 1] == *expected && *letter == target[j - 1] {
+                best = best.min(rows[i - 1][j - 1] + 1);
             }
-            row.push(least);
+            row.push(best);
         }
         rows.push(row);
     }
-    rows[one.len()][other.len()]
+    rows[source.len()][target.len()]
 }
 
 /// The default settings of new clusters: a replica on every store, and a scheduler for splits.
 #[must_use]
-pub fn usual() -> Settings {
-    protocol::scene::usual_settings()
+pub fn default_settings() -> Settings {
+    protocol::scene::default_settings()
 }
 
 /// The setting for the number of replicas of a region.
@@ -499,7 +500,7 @@ pub fn generated_name() -> ClusterName {
     cluster_named(NEW_CLUSTER).unwrap_or_else(|error| panic!("{error}"))
 }
 
-pub(super) fn cluster_named(text: &str) -> Result<ClusterName, BadClusterName> {
+pub(super) fn cluster_named(text: &str) -> Result<ClusterName, InvalidClusterName> {
     ClusterName::try_from(text.to_owned())
 }
 
@@ -508,8 +509,8 @@ pub(super) fn cluster_named(text: &str) -> Result<ClusterName, BadClusterName> {
 /// # Errors
 ///
 /// Returns [`SettingError`] if the setting is unknown or the value is invalid.
-pub fn put(settings: &mut Settings, name: &str, text: &str) -> Result<(), SettingError> {
-    let spec = SettingSpec::named(name)?;
+pub fn set_setting(settings: &mut Settings, name: &str, text: &str) -> Result<(), SettingError> {
+    let spec = SettingSpec::by_name(name)?;
     spec.set(settings, spec.parse(text)?)
 }
 
@@ -521,35 +522,37 @@ pub fn changes(mut from: Settings, to: Settings) -> Vec<(&'static str, u64)> {
         to.get(spec.name)
             .filter(|to| from.get(spec.name) != Some(*to))
     };
-    let mut left: Vec<_> = TABLE
+    let mut remaining: Vec<_> = TABLE
         .iter()
         .filter_map(|spec| Some((spec, differs(spec)?)))
         .collect();
     let mut changes = Vec::new();
-    while !left.is_empty() {
-        let with = |(spec, value): &(&SettingSpec, u64)| {
+    while !remaining.is_empty() {
+        let apply = |(spec, value): &(&SettingSpec, u64)| {
             let mut next = from;
             // Both states of the settings are valid, so each value is in its range.
             let _ = spec.set(&mut next, *value);
             next
         };
-        let fits = left.iter().position(|one| with(one).validate().is_ok());
-        let one = left.remove(fits.unwrap_or(0));
-        from = with(&one);
-        changes.push((one.0.name, one.1));
+        let valid = remaining
+            .iter()
+            .position(|change| apply(change).validate().is_ok());
+        let change = remaining.remove(valid.unwrap_or(0));
+        from = apply(&change);
+        changes.push((change.0.name, change.1));
     }
     changes
 }
 
 /// The query string that opens `cluster` with `settings`. Only includes settings that differ from
-/// [`usual`].
+/// [`default_settings`].
 #[must_use]
 pub fn url(cluster: &str, settings: Settings) -> String {
     let mut text = format!("?cluster={cluster}");
     for spec in TABLE {
         match settings.get(spec.name) {
-            Some(value) if usual().get(spec.name) != Some(value) => {
-                text.push_str(&format!("&{}={}", spec.name, spec.text(value)));
+            Some(value) if default_settings().get(spec.name) != Some(value) => {
+                text.push_str(&format!("&{}={}", spec.name, spec.format(value)));
             }
             _ => {}
         }

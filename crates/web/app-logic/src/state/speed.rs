@@ -1,7 +1,7 @@
 //! Detects when virtual time runs slower than requested for a sustained period. Short delays are
 //! normal and are not reported.
 
-use types::frame::{Frame, Owed};
+use types::frame::{Frame, PendingIo};
 
 use crate::state::State;
 
@@ -16,8 +16,8 @@ pub struct Slow {
     /// The measured speed, in thousandths of real time.
     pub permille: u32,
     /// What is blocking virtual time, if anything.
-    pub held_by: Option<Owed>,
-    told_ms: f64,
+    pub held_by: Option<PendingIo>,
+    updated_ms: f64,
 }
 
 /// Measures the speed of virtual time.
@@ -29,10 +29,10 @@ pub(crate) struct SpeedMonitor {
 }
 
 impl SpeedMonitor {
-    fn take(&mut self, frame: &Frame, real_ms: f64) {
+    fn record(&mut self, frame: &Frame, real_ms: f64) {
         let pace = &frame.pace;
-        let reached = u64::from(pace.reached_permille);
-        let is_behind = pace.running && reached * 4 < u64::from(pace.asked_permille) * 3;
+        let reached = u64::from(pace.actual_permille);
+        let is_behind = pace.running && reached * 4 < u64::from(pace.requested_permille) * 3;
         if is_behind != self.is_behind {
             (self.is_behind, self.since_ms) = (is_behind, real_ms);
         }
@@ -42,14 +42,14 @@ impl SpeedMonitor {
         if real_ms - self.since_ms < DEBOUNCE_MS {
             return;
         }
-        let is_told = |slow: &Slow| real_ms - slow.told_ms < UPDATE_INTERVAL_MS;
+        let is_fresh = |slow: &Slow| real_ms - slow.updated_ms < UPDATE_INTERVAL_MS;
         if !is_behind {
             self.slow = None;
-        } else if !self.slow.as_ref().is_some_and(is_told) {
+        } else if !self.slow.as_ref().is_some_and(is_fresh) {
             self.slow = Some(Slow {
-                permille: pace.reached_permille,
+                permille: pace.actual_permille,
                 held_by: pace.held_by.filter(|_| reached < 10),
-                told_ms: real_ms,
+                updated_ms: real_ms,
             });
         }
     }
@@ -62,8 +62,8 @@ impl State {
         self.speed_monitor.slow.filter(|_| self.running())
     }
 
-    pub(crate) fn watch_pace(&mut self, frame: &Frame, real_ms: f64) {
-        self.speed_monitor.take(frame, real_ms);
+    pub(crate) fn monitor_speed(&mut self, frame: &Frame, real_ms: f64) {
+        self.speed_monitor.record(frame, real_ms);
     }
 }
 
@@ -74,18 +74,22 @@ mod tests {
 
     #[test]
     fn only_sustained_slowdown_is_reported() {
-        let mut watch = SpeedMonitor::default();
+        let mut monitor = SpeedMonitor::default();
         let mut slow = frame(1_000);
-        slow.pace.reached_permille = 400;
-        for (real_ms, told) in [(0.0, None), (1_000.0, None), (1_600.0, Some(400))] {
-            watch.take(&slow, real_ms);
-            assert_eq!(watch.slow.map(|slow| slow.permille), told, "{real_ms}");
+        slow.pace.actual_permille = 400;
+        for (real_ms, expected) in [(0.0, None), (1_000.0, None), (1_600.0, Some(400))] {
+            monitor.record(&slow, real_ms);
+            assert_eq!(
+                monitor.slow.map(|slow| slow.permille),
+                expected,
+                "{real_ms}"
+            );
         }
-        let mut well = frame(1_000);
-        well.pace.reached_permille = 980;
-        for (real_ms, is_told) in [(2_000.0, true), (3_600.0, false)] {
-            watch.take(&well, real_ms);
-            assert_eq!(watch.slow.is_some(), is_told, "{real_ms}");
+        let mut recovered = frame(1_000);
+        recovered.pace.actual_permille = 980;
+        for (real_ms, is_reported) in [(2_000.0, true), (3_600.0, false)] {
+            monitor.record(&recovered, real_ms);
+            assert_eq!(monitor.slow.is_some(), is_reported, "{real_ms}");
         }
     }
 }

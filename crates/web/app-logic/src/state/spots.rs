@@ -6,11 +6,11 @@ use types::id::StoreId;
 use crate::state::geometry::{Geometry, Point, Side};
 
 /// The width and height of a label, in pixels.
-const LABEL: Point = Point::new(222.0, 48.0);
+const LABEL_SIZE: Point = Point::new(222.0, 48.0);
 /// The distance between the positions that are tried, in pixels.
-const STEP: f64 = 14.0;
+const SEARCH_STEP: f64 = 14.0;
 /// The height at the top and bottom of the stage that other elements use, in pixels.
-const EDGES: (f64, f64) = (62.0, 52.0);
+const VERTICAL_MARGINS: (f64, f64) = (62.0, 52.0);
 
 /// A line through two points.
 pub type PartitionLine = (Point, Point);
@@ -25,7 +25,7 @@ fn side((from, to): PartitionLine, at: Point) -> f64 {
 struct Rect(Point, Point);
 
 impl Rect {
-    fn meets(self, other: Self) -> bool {
+    fn intersects(self, other: Self) -> bool {
         let Self(at, size) = self;
         let Self(there, other) = other;
         (at.x - there.x).abs() * 2.0 < size.x + other.x
@@ -42,8 +42,8 @@ impl Rect {
 impl Geometry {
     /// The part of the stage on the same side of a line as `stores`, as a polygon.
     #[must_use]
-    pub fn beside(&self, line: PartitionLine, stores: &[StoreId]) -> Vec<Point> {
-        let sign = self.sign(line, stores);
+    pub fn side_polygon(&self, line: PartitionLine, stores: &[StoreId]) -> Vec<Point> {
+        let sign = self.side_sign(line, stores);
         let size = Point::new(self.room.width, self.room.height);
         let middle = Point::new(size.x / 2.0, size.y / 2.0);
         let corners = Rect(middle, size).corners();
@@ -55,7 +55,7 @@ impl Geometry {
                 polygon.push(corner);
             }
             if here * there < 0.0 {
-                polygon.push(corner.towards(next, here / (here - there)));
+                polygon.push(corner.lerp(next, here / (here - there)));
             }
         }
         polygon
@@ -64,42 +64,54 @@ impl Geometry {
     /// The center of a label for `stores`: near them, on their side of the line, and not covering
     /// any store. Returns `None` if there is no space.
     #[must_use]
-    pub fn spot(&self, line: PartitionLine, stores: &[StoreId]) -> Option<Point> {
-        let sign = self.sign(line, stores);
-        let taken: Vec<Rect> = self.taken().collect();
+    pub fn label_position(&self, line: PartitionLine, stores: &[StoreId]) -> Option<Point> {
+        let sign = self.side_sign(line, stores);
+        let occupied: Vec<Rect> = self.occupied_rects().collect();
         let is_free = |at: &Point| {
-            let label = Rect(*at, LABEL);
+            let label = Rect(*at, LABEL_SIZE);
             let is_beside = |corner: &Point| side(line, *corner) * sign > 0.0;
-            label.corners().iter().all(is_beside) && !taken.iter().any(|one| one.meets(label))
+            label.corners().iter().all(is_beside)
+                && !occupied.iter().any(|rect| rect.intersects(label))
         };
-        let goal = self.middle_of(stores)?;
+        let target = self.centroid(stores)?;
         let steps = |from: f64, to: f64| {
-            let count = ((to - from) / STEP).max(0.0) as usize;
-            (0..=count).map(move |nth| from + nth as f64 * STEP)
+            let count = ((to - from) / SEARCH_STEP).max(0.0) as usize;
+            (0..=count).map(move |nth| from + nth as f64 * SEARCH_STEP)
         };
-        let (left, right) = (LABEL.x / 2.0 + 8.0, self.room.width - LABEL.x / 2.0 - 8.0);
-        let (top, bottom) = (EDGES.0 + LABEL.y / 2.0, self.room.height - EDGES.1);
-        let places = steps(top, bottom - LABEL.y / 2.0)
+        let (left, right) = (
+            LABEL_SIZE.x / 2.0 + 8.0,
+            self.room.width - LABEL_SIZE.x / 2.0 - 8.0,
+        );
+        let (top, bottom) = (
+            VERTICAL_MARGINS.0 + LABEL_SIZE.y / 2.0,
+            self.room.height - VERTICAL_MARGINS.1,
+        );
+        let places = steps(top, bottom - LABEL_SIZE.y / 2.0)
             .flat_map(|y| steps(left, right).map(move |x| Point::new(x, y)));
         places
             .filter(is_free)
-            .min_by(|one, other| one.distance(goal).total_cmp(&other.distance(goal)))
+            .min_by(|a, b| a.distance(target).total_cmp(&b.distance(target)))
     }
 
-    fn sign(&self, line: PartitionLine, stores: &[StoreId]) -> f64 {
-        self.middle_of(stores)
+    fn side_sign(&self, line: PartitionLine, stores: &[StoreId]) -> f64 {
+        self.centroid(stores)
             .map_or(1.0, |middle| side(line, middle).signum())
     }
 
-    fn middle_of(&self, stores: &[StoreId]) -> Option<Point> {
-        let places = || self.places.iter().filter(|one| stores.contains(&one.store));
+    fn centroid(&self, stores: &[StoreId]) -> Option<Point> {
+        let places = || {
+            self.places
+                .iter()
+                .filter(|place| stores.contains(&place.store))
+        };
         let count = places().count() as f64;
-        let sum = |of: fn(Point) -> f64| places().map(|one| of(one.at)).sum::<f64>() / count;
+        let sum =
+            |axis: fn(Point) -> f64| places().map(|place| axis(place.at)).sum::<f64>() / count;
         (count > 0.0).then(|| Point::new(sum(|at| at.x), sum(|at| at.y)))
     }
 
     /// The boxes of the dials and the store cards.
-    fn taken(&self) -> impl Iterator<Item = Rect> {
+    fn occupied_rects(&self) -> impl Iterator<Item = Rect> {
         let reach = 54.0 * self.dial;
         self.places.iter().flat_map(move |place| {
             let (x, y) = match place.side {
@@ -138,13 +150,18 @@ mod tests {
     fn label_is_on_its_side_and_covers_no_store() {
         let geometry = geometry(5);
         let line = (Point::new(380.0, 30.0), Point::new(540.0, 470.0));
-        let (one, other) = geometry.sides(line.0, line.1);
-        for stores in [one, other] {
-            let spot = geometry.spot(line, &stores).expect("there is room");
-            let at = geometry.place(stores[0]).expect("it stands").at;
+        let (a, b) = geometry.sides(line.0, line.1);
+        for stores in [a, b] {
+            let spot = geometry
+                .label_position(line, &stores)
+                .expect("label should fit");
+            let at = geometry.place(stores[0]).expect("store is placed").at;
             assert!(side(line, spot) * side(line, at) > 0.0, "{stores:?}");
-            let label = Rect(spot, LABEL);
-            assert!(!geometry.taken().any(|one| one.meets(label)), "{spot:?}");
+            let label = Rect(spot, LABEL_SIZE);
+            assert!(
+                !geometry.occupied_rects().any(|rect| rect.intersects(label)),
+                "{spot:?}"
+            );
         }
     }
 
@@ -152,18 +169,18 @@ mod tests {
     fn two_sides_cover_whole_stage() {
         let geometry = geometry(5);
         let line = (Point::new(300.0, 0.0), Point::new(300.0, 100.0));
-        let (one, other) = geometry.sides(line.0, line.1);
+        let (a, b) = geometry.sides(line.0, line.1);
         let area = |points: &[Point]| {
             let next = |at: usize| points[(at + 1) % points.len()];
-            let cross = |(at, one): (usize, &Point)| one.x * next(at).y - next(at).x * one.y;
+            let cross = |(at, a): (usize, &Point)| a.x * next(at).y - next(at).x * a.y;
             (points.iter().enumerate().map(cross).sum::<f64>() / 2.0).abs()
         };
-        let (one, other) = (geometry.beside(line, &one), geometry.beside(line, &other));
-        let (one, other) = (area(&one), area(&other));
-        assert!(
-            (one.min(other) - 300.0 * 482.0).abs() < 1.0,
-            "{one} {other}"
+        let (a, b) = (
+            geometry.side_polygon(line, &a),
+            geometry.side_polygon(line, &b),
         );
-        assert!((one + other - 1084.0 * 482.0).abs() < 1.0, "{one} {other}");
+        let (a, b) = (area(&a), area(&b));
+        assert!((a.min(b) - 300.0 * 482.0).abs() < 1.0, "{a} {b}");
+        assert!((a + b - 1084.0 * 482.0).abs() < 1.0, "{a} {b}");
     }
 }

@@ -3,7 +3,7 @@
 
 use types::sorted::SortedMap;
 use types::{
-    frame::{Frame, Life, StoreFrame},
+    frame::{Frame, ProcessStatus, StoreFrame},
     id::{RegionId, StoreId},
     raft::{LogIndex, RaftFact, Role},
     time::VirtualTime,
@@ -11,7 +11,7 @@ use types::{
 };
 
 /// A replica is reported after this much virtual time without progress, in microseconds.
-const AFTER_US: u64 = 4_000_000;
+const STALL_THRESHOLD_US: u64 = 4_000_000;
 
 /// What a replica needs to make progress.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -47,7 +47,7 @@ pub struct Stalls {
 
 impl Stalls {
     /// Updates the tracker from a frame of the live run.
-    pub fn take(&mut self, frame: &Frame) {
+    pub fn record(&mut self, frame: &Frame) {
         let before = std::mem::take(&mut self.waiting);
         let leaders = frame.stores.iter();
         let leaders = leaders.filter(|store| store.role == Role::Leader && is_up(store));
@@ -57,7 +57,7 @@ impl Stalls {
         let members = frame.region.peers.iter().map(|peer| peer.store);
         let members = members.filter_map(|id| frame.stores.iter().find(|store| store.id == id));
         for store in members.filter(|store| is_up(store) && are_connected(frame, leader, store)) {
-            let Some(need) = need(leader, store) else {
+            let Some(need) = stall_reason(leader, store) else {
                 continue;
             };
             let (region, last) = (frame.region.id, store.last.index);
@@ -73,7 +73,7 @@ impl Stalls {
                 snapshots: 0,
                 last,
             });
-            stall.snapshots += snapshots_to(frame, store.id);
+            stall.snapshots += count_snapshots_to(frame, store.id);
             self.waiting.insert(store.id, stall);
         }
     }
@@ -82,12 +82,12 @@ impl Stalls {
     #[must_use]
     pub fn longest(&self, now: VirtualTime) -> Option<&Stall> {
         let longest = self.waiting.values().min_by_key(|stall| stall.since)?;
-        (now.since(longest.since) >= AFTER_US).then_some(longest)
+        (now.since(longest.since) >= STALL_THRESHOLD_US).then_some(longest)
     }
 }
 
 fn is_up(store: &StoreFrame) -> bool {
-    matches!(store.life, Life::Up | Life::Late)
+    matches!(store.life, ProcessStatus::Up | ProcessStatus::Late)
 }
 
 /// Whether neither a partition nor a blocked link separates two stores.
@@ -98,7 +98,7 @@ fn are_connected(frame: &Frame, a: &StoreFrame, b: &StoreFrame) -> bool {
     a != b && is_open && group(a) == group(b)
 }
 
-fn need(leader: &StoreFrame, store: &StoreFrame) -> Option<Need> {
+fn stall_reason(leader: &StoreFrame, store: &StoreFrame) -> Option<Need> {
     let last = store.last.index;
     match store.peer {
         None => Some(Need::Peer),
@@ -108,7 +108,7 @@ fn need(leader: &StoreFrame, store: &StoreFrame) -> Option<Need> {
     }
 }
 
-fn snapshots_to(frame: &Frame, store: StoreId) -> u32 {
+fn count_snapshots_to(frame: &Frame, store: StoreId) -> u32 {
     let is_to = |body: &FactBody| match body {
         FactBody::Raft(RaftFact::SnapshotSent { to, .. }) => {
             let peer = frame.region.peer(*to);
@@ -129,7 +129,7 @@ mod tests {
 
     /// A frame in which the leader has compacted up to entry 20 and committed entry 30. The log of
     /// store 4 ends at `last`.
-    fn behind(now: u64, last: u64) -> Frame {
+    fn lagging_frame(now: u64, last: u64) -> Frame {
         let mut frame = frame(now);
         for store in &mut frame.stores {
             store.truncated.index = LogIndex::new(20);
@@ -149,11 +149,11 @@ mod tests {
             (5_000_000, 5, true),
             (6_000_000, 6, false),
         ] {
-            let frame = behind(now, last);
-            stalls.take(&frame);
+            let frame = lagging_frame(now, last);
+            stalls.record(&frame);
             let longest = stalls.longest(frame.now);
             assert_eq!(longest.is_some(), is_reported, "{now}");
-            assert!(longest.is_none_or(|one| (one.store, one.need) == (S4, Need::Snapshot)));
+            assert!(longest.is_none_or(|stall| (stall.store, stall.need) == (S4, Need::Snapshot)));
         }
     }
 
@@ -162,13 +162,13 @@ mod tests {
         let reported = |change: &dyn Fn(&mut Frame)| {
             let mut stalls = Stalls::default();
             for now in [1_000_000, 9_000_000] {
-                let mut frame = behind(now, 25);
+                let mut frame = lagging_frame(now, 25);
                 change(&mut frame);
-                stalls.take(&frame);
+                stalls.record(&frame);
             }
             stalls
                 .longest(VirtualTime::new(9_000_000))
-                .map(|one| one.need)
+                .map(|stall| stall.need)
         };
         assert_eq!(reported(&|_| {}), Some(Need::Entries));
         assert_eq!(
@@ -176,14 +176,14 @@ mod tests {
             Some(Need::Peer)
         );
         assert_eq!(
-            reported(&|frame| frame.stores[3].life = Life::Crashed),
+            reported(&|frame| frame.stores[3].life = ProcessStatus::Crashed),
             None
         );
         assert_eq!(
             reported(&|frame| frame.blocked = vec![(S4, StoreId::new(1))]),
             None
         );
-        let whole = |frame: &mut Frame| frame.stores[3].last.index = LogIndex::new(30);
-        assert_eq!(reported(&whole), None);
+        let catch_up = |frame: &mut Frame| frame.stores[3].last.index = LogIndex::new(30);
+        assert_eq!(reported(&catch_up), None);
     }
 }

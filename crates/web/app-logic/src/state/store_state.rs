@@ -32,8 +32,8 @@ impl State {
     #[must_use]
     pub fn regions_on(&self, store: &StoreFrame) -> Vec<(RegionId, bool)> {
         let regions = self.frame.iter().flat_map(|frame| &frame.regions);
-        let own = regions.filter_map(|one| {
-            let (id, role) = store.roles.iter().find(|(id, _)| *id == one.region.id)?;
+        let own = regions.filter_map(|entry| {
+            let (id, role) = store.roles.iter().find(|(id, _)| *id == entry.region.id)?;
             Some((*id, *role == Role::Leader && is_alive(&store.life)))
         });
         own.collect()
@@ -64,7 +64,7 @@ impl State {
 #[cfg(test)]
 mod tests {
     use types::{
-        frame::{Frame, Life, Members, RegionFrame},
+        frame::{Frame, Members, ProcessStatus, RegionFrame},
         raft::Term,
         store::Region,
         time::VirtualTime,
@@ -72,7 +72,7 @@ mod tests {
 
     use super::*;
     use crate::{
-        commands::tests::page,
+        commands::tests::open_page,
         state::{tests::frame, voters::JointSubject},
     };
 
@@ -84,7 +84,7 @@ mod tests {
     }
 
     /// Two regions that list all five stores as members.
-    fn split() -> Frame {
+    fn split_frame() -> Frame {
         let mut frame = frame(10_000_000);
         let region = |id| RegionFrame {
             region: Region {
@@ -103,11 +103,11 @@ mod tests {
 
     #[test]
     fn store_lists_only_its_own_peers_and_roles() {
-        let mut frame = split();
+        let mut frame = split_frame();
         frame.stores[0].roles = vec![(R1, Role::Leader), (R2, Role::Leader)];
-        frame.stores[0].life = Life::Crashed;
+        frame.stores[0].life = ProcessStatus::Crashed;
         frame.stores[4].roles = vec![(R1, Role::Leader)];
-        let state = page(frame.clone());
+        let state = open_page(frame.clone());
         let crashed = state.regions_on(&frame.stores[0]);
         assert_eq!(crashed, [(R1, false), (R2, false)]);
         assert_eq!(state.regions_on(&frame.stores[4]), [(R1, true)]);
@@ -115,20 +115,20 @@ mod tests {
 
     #[test]
     fn follower_is_silent_after_missed_heartbeats() {
-        let mut frame = split();
+        let mut frame = split_frame();
         let [recent, silent] = [2, 3].map(StoreId::new);
         frame.stores[0].received_at = vec![
             (recent, VirtualTime::new(9_950_000)),
             (silent, VirtualTime::new(7_000_000)),
         ];
-        let state = page(frame.clone());
+        let state = open_page(frame.clone());
         assert_eq!(state.silence_us(&frame.stores[0], recent), None);
         assert_eq!(state.silence_us(&frame.stores[0], silent), Some(3_000_000));
     }
 
     #[test]
     fn stale_candidate_needs_one_majority() {
-        let mut frame = split();
+        let mut frame = split_frame();
         let joint = Some(JointVoters {
             old: stores(&[1, 2, 3]),
             new: stores(&[3, 4, 5]),
@@ -144,7 +144,7 @@ mod tests {
             voters: stores(&[1, 2, 3]),
             ..Members::default()
         });
-        let state = page(frame.clone());
+        let state = open_page(frame.clone());
         assert_eq!(state.voters_seen_by(&frame.stores[1]), stores(&[1, 2, 3]));
         let subject = state.joint_progress().map(|progress| progress.of);
         assert!(matches!(subject, Some(JointSubject::Entry(_))));

@@ -9,7 +9,7 @@ use types::sorted::SortedMap;
 use types::{
     action::Action,
     event::EventId,
-    frame::{ARRIVED_SHOWN, Frame, Life, LostMessage, MessageFrame, StoreFrame},
+    frame::{Frame, LostMessage, MAX_FRAME_ARRIVALS, MessageFrame, ProcessStatus, StoreFrame},
     id::{RegionId, StoreId},
     raft::{MessageKind, RaftFact, Role, Term},
     time::VirtualTime,
@@ -23,13 +23,13 @@ use crate::{
 };
 
 /// Maximum number of workload samples kept (20 minutes).
-const SAMPLES_MAX: usize = 2_400;
+const MAX_SAMPLES: usize = 2_400;
 /// Maximum number of changes kept per track.
-const CHANGES: usize = 256;
+const MAX_CHANGES: usize = 256;
 /// Maximum number of messages kept.
-const TRACES: usize = 1_500;
+const MAX_TRACES: usize = 1_500;
 /// Maximum number of marks kept.
-const MARKS: usize = 160;
+const MAX_MARKS: usize = 160;
 /// Number of consecutive complete frames after which the message history counts as complete.
 const COMPLETE_FRAMES: u32 = 8;
 
@@ -52,7 +52,7 @@ impl<T: PartialEq> Track<T> {
         if self.newest() != Some(&value) {
             self.0.push_back((at, value));
         }
-        if self.0.len() > CHANGES {
+        if self.0.len() > MAX_CHANGES {
             self.0.pop_front();
         }
     }
@@ -83,16 +83,16 @@ pub enum RegionRole {
         role: Role,
         term: Term,
         /// Whether the peer is a learner, which has no vote.
-        learns: bool,
+        is_learner: bool,
     },
 }
 
 /// The process state of a store.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ProcessState {
-    Runs,
+    Running,
     Paused,
-    Starts,
+    Starting,
     /// Crashed or stopped.
     Down,
 }
@@ -106,7 +106,7 @@ pub struct Trace {
     /// Whether it was lost at `end`.
     pub is_lost: bool,
     /// Whether the frame contained every message. If not, other messages are missing beside it.
-    pub among_all: bool,
+    pub is_complete: bool,
 }
 
 /// The history of all stores, as far as frames showed it.
@@ -126,10 +126,10 @@ pub struct Timeline {
 
 impl Timeline {
     /// Records a frame.
-    pub fn take(&mut self, frame: &Frame) {
+    pub fn record(&mut self, frame: &Frame) {
         let (_, before) = self.seen.unwrap_or((frame.event, frame.now));
         if frame.facts_skipped > 0 {
-            self.miss(before, frame);
+            self.mark_gaps(before, frame);
         }
         for fact in &frame.facts {
             if let FactBody::Crashed(_) = fact.fact.body {
@@ -148,23 +148,23 @@ impl Timeline {
             let track = self.roles.entry((frame.region.id, store.id)).or_default();
             track.set(frame.now, role_of(store));
         }
-        self.follow_messages(frame);
+        self.record_messages(frame);
         let known = self.load.back().map(|sample| sample.number);
         let samples = frame.load.samples.iter();
         self.load
             .extend(samples.filter(|sample| Some(sample.number) > known));
         self.load
-            .drain(..self.load.len().saturating_sub(SAMPLES_MAX));
+            .drain(..self.load.len().saturating_sub(MAX_SAMPLES));
         self.seen = Some((frame.event, frame.now));
     }
 
     /// Adds marks for new lines of the feed that are important enough.
-    pub fn mark(&mut self, feed: &Feed) {
+    pub fn add_marks(&mut self, feed: &Feed) {
         let is_new = |line: &&Line| line.number >= self.next_line;
         let new = feed.lines.iter().take_while(is_new);
         let new: Vec<&Line> = new.filter(|line| is_milestone(&line.what)).collect();
         self.marks.extend(new.into_iter().rev().cloned());
-        let surplus = self.marks.len().saturating_sub(MARKS);
+        let surplus = self.marks.len().saturating_sub(MAX_MARKS);
         self.marks.drain(..surplus);
         self.next_line = feed.lines.front().map_or(0, |line| line.number + 1);
     }
@@ -184,10 +184,12 @@ impl Timeline {
     #[must_use]
     pub fn had_load(&self, at: VirtualTime) -> bool {
         let number = at.get() / SAMPLE_US;
-        let before = self.load.partition_point(|one| one.number + 1 < number);
+        let before = self
+            .load
+            .partition_point(|sample| sample.number + 1 < number);
         self.load
             .get(before)
-            .is_some_and(|one| one.number <= number)
+            .is_some_and(|sample| sample.number <= number)
     }
 
     /// The roles of a store in a region over time.
@@ -199,7 +201,7 @@ impl Timeline {
     /// When the store last became leader of the region, if ever.
     #[must_use]
     pub fn elected(&self, region: RegionId, store: StoreId) -> Option<VirtualTime> {
-        let leads = |role: &RegionRole| {
+        let is_leader = |role: &RegionRole| {
             matches!(
                 role,
                 RegionRole::Peer {
@@ -209,7 +211,7 @@ impl Timeline {
             )
         };
         let spans = self.role(region, store)?.spans();
-        let led = spans.filter(|(_, _, role)| leads(role));
+        let led = spans.filter(|(_, _, role)| is_leader(role));
         led.last().map(|(begin, ..)| begin)
     }
 
@@ -222,7 +224,7 @@ impl Timeline {
     /// The first time at or after `begin` when the store was down, if any. Frames show the last
     /// role of a crashed store, so a role can appear to begin after the crash.
     #[must_use]
-    pub fn down_from(&self, store: StoreId, begin: VirtualTime) -> Option<VirtualTime> {
+    pub fn first_down_after(&self, store: StoreId, begin: VirtualTime) -> Option<VirtualTime> {
         let mut spans = self.process(store)?.spans();
         let down = spans.find(|(_, end, state)| {
             **state == ProcessState::Down && end.is_none_or(|end| end > begin)
@@ -232,7 +234,7 @@ impl Timeline {
 
     /// Whether the history of messages is complete now.
     #[must_use]
-    pub const fn sees_all(&self) -> bool {
+    pub const fn has_all_messages(&self) -> bool {
         self.missed == 0
     }
 
@@ -251,24 +253,24 @@ impl Timeline {
     /// Handles missing facts. If a store still has the role and term that it had before, it had
     /// them all the time: a store cannot return to a role in the same term. Otherwise there is a
     /// gap.
-    fn miss(&mut self, before: VirtualTime, frame: &Frame) {
+    fn mark_gaps(&mut self, before: VirtualTime, frame: &Frame) {
         for ((region, store), track) in self.roles.iter_mut() {
             let now = frame.stores.iter().find(|now| now.id == *store);
             let now = now.filter(|_| *region == frame.region.id);
-            let stayed = now.map(role_of);
-            if stayed.as_ref() != track.newest() {
+            let current = now.map(role_of);
+            if current.as_ref() != track.newest() {
                 track.set(before, RegionRole::Unknown);
             }
         }
     }
 
-    fn follow_messages(&mut self, frame: &Frame) {
+    fn record_messages(&mut self, frame: &Frame) {
         let region = frame.region.id;
         if self.region.replace(region) != Some(region) {
             self.traces.clear();
         }
-        let among_all = frame.arrived.len() < ARRIVED_SHOWN;
-        self.missed = if among_all {
+        let is_complete = frame.arrived.len() < MAX_FRAME_ARRIVALS;
+        self.missed = if is_complete {
             self.missed.saturating_sub(1)
         } else {
             COMPLETE_FRAMES
@@ -276,28 +278,29 @@ impl Timeline {
         let (event, before) = self.seen.unwrap_or((frame.event, frame.now));
         // A lost message appears in several consecutive frames.
         let is_new = |lost: &LostMessage| lost.at > before || lost.message.id.event > event;
-        let told = Flight::told(frame).filter(|flight| flight.message.region == region);
-        let mut told: SortedMap<MessageKey, Flight> =
-            told.map(|flight| (key(&flight.message), flight)).collect();
+        let flights = Flight::all_in(frame).filter(|flight| flight.message.region == region);
+        let mut flights: SortedMap<MessageKey, Flight> = flights
+            .map(|flight| (key(&flight.message), flight))
+            .collect();
         for lost in frame.lost.iter().filter(|lost| !is_new(lost)) {
-            told.remove(&key(&lost.message));
+            flights.remove(&key(&lost.message));
         }
         for trace in self.traces.iter_mut().filter(|trace| trace.end.is_none()) {
-            match told.remove(&key(&trace.message)) {
-                Some(flight) => *trace = Trace::new(flight, trace.among_all),
+            match flights.remove(&key(&trace.message)) {
+                Some(flight) => *trace = Trace::new(flight, trace.is_complete),
                 None => trace.end = Some(trace.message.due.min(frame.now)),
             }
         }
-        let new = told
+        let new = flights
             .into_values()
-            .map(|flight| Trace::new(flight, among_all));
+            .map(|flight| Trace::new(flight, is_complete));
         self.traces.extend(new);
-        self.forget_messages();
+        self.evict_messages();
     }
 
     /// Drops the oldest messages beyond the limit. Under load, appends would push an election out
     /// within two seconds. So votes and snapshots may keep a quarter of the list.
-    fn forget_messages(&mut self) {
+    fn evict_messages(&mut self) {
         let is_rare = |trace: &Trace| {
             use MessageKind::{RequestVote, RequestVoteResponse, Snapshot};
             matches!(
@@ -306,23 +309,23 @@ impl Timeline {
             )
         };
         let mut rare = self.traces.iter().filter(|trace| is_rare(trace)).count();
-        let mut surplus = self.traces.len().saturating_sub(TRACES);
+        let mut surplus = self.traces.len().saturating_sub(MAX_TRACES);
         self.traces.retain(|trace| {
-            let stays = surplus == 0 || is_rare(trace) && rare <= TRACES / 4;
+            let keep = surplus == 0 || is_rare(trace) && rare <= MAX_TRACES / 4;
             rare -= usize::from(is_rare(trace));
-            surplus -= usize::from(!stays);
-            stays
+            surplus -= usize::from(!keep);
+            keep
         });
     }
 }
 
 impl Trace {
-    fn new(flight: Flight, among_all: bool) -> Self {
+    fn new(flight: Flight, is_complete: bool) -> Self {
         Self {
             message: flight.message,
             end: flight.end,
             is_lost: flight.is_lost,
-            among_all,
+            is_complete,
         }
     }
 }
@@ -332,7 +335,7 @@ impl Trace {
 fn is_milestone(what: &What) -> bool {
     match what {
         What::Action(Action::Set { .. } | Action::Submit { .. } | Action::Message { .. }) => false,
-        What::Action(_) | What::Ways { .. } => true,
+        What::Action(_) | What::Links { .. } => true,
         What::Fact(fact) => matches!(
             fact.fact.body,
             FactBody::Raft(RaftFact::SnapshotRestored { .. })
@@ -353,29 +356,31 @@ fn role_of(store: &StoreFrame) -> RegionRole {
     RegionRole::Peer {
         role: store.role,
         term: store.term,
-        learns: super::store_state::is_learner(store),
+        is_learner: super::store_state::is_learner(store),
     }
 }
 
-const fn process_state(life: &Life) -> ProcessState {
-    match life {
-        Life::Up | Life::Late => ProcessState::Runs,
-        Life::Paused => ProcessState::Paused,
-        Life::Starting => ProcessState::Starts,
-        Life::Crashed | Life::Stopped(_) => ProcessState::Down,
+const fn process_state(status: &ProcessStatus) -> ProcessState {
+    match status {
+        ProcessStatus::Up | ProcessStatus::Late => ProcessState::Running,
+        ProcessStatus::Paused => ProcessState::Paused,
+        ProcessStatus::Starting => ProcessState::Starting,
+        ProcessStatus::Crashed | ProcessStatus::Stopped(_) => ProcessState::Down,
     }
 }
 
 /// A store's role in a region after a fact, or `None` if the fact does not affect it.
 fn role_after(before: Option<&RegionRole>, body: &FactBody) -> Option<RegionRole> {
-    let (old, learns) = match before {
-        Some(RegionRole::Peer { role, learns, .. }) => (*role, *learns),
+    let (old, is_learner) = match before {
+        Some(RegionRole::Peer {
+            role, is_learner, ..
+        }) => (*role, *is_learner),
         Some(RegionRole::Unknown | RegionRole::None) | None => (Role::Follower, false),
     };
     let peer = |role: Role, term: Term| RegionRole::Peer {
         role,
         term,
-        learns: learns && role == Role::Follower,
+        is_learner: is_learner && role == Role::Follower,
     };
     match body {
         FactBody::Started { hard_state, .. } => Some(peer(Role::Follower, hard_state.term)),
@@ -402,7 +407,7 @@ mod tests {
     const S1: StoreId = StoreId::new(1);
     const S2: StoreId = StoreId::new(2);
 
-    fn became(store: StoreId, at: u64, role: Role, term: u64) -> FactFrame {
+    fn role_fact(store: StoreId, at: u64, role: Role, term: u64) -> FactFrame {
         let fact = RaftFact::RoleChanged {
             role,
             leader: None,
@@ -422,8 +427,8 @@ mod tests {
     }
 
     /// The start of each role and term of a store.
-    fn roles(timeline: &Timeline, store: StoreId) -> Vec<(u64, Option<(Role, u64)>)> {
-        let track = timeline.role(R1, store).expect("it was seen");
+    fn role_history(timeline: &Timeline, store: StoreId) -> Vec<(u64, Option<(Role, u64)>)> {
+        let track = timeline.role(R1, store).expect("track should exist");
         let spans = track.spans().map(|(begin, _, role)| match role {
             RegionRole::Peer { role, term, .. } => (begin.get(), Some((*role, term.get()))),
             RegionRole::Unknown | RegionRole::None => (begin.get(), None),
@@ -434,24 +439,24 @@ mod tests {
     #[test]
     fn role_changes_use_fact_timestamps() {
         let mut timeline = Timeline::default();
-        timeline.take(&frame(1_000));
+        timeline.record(&frame(1_000));
         let mut next = frame(50_000);
         next.stores[1].role = Role::Leader;
         next.stores[1].term = Term::new(7);
         next.facts = vec![
-            became(S2, 20_000, Role::Candidate, 7),
-            became(S2, 31_000, Role::Leader, 7),
+            role_fact(S2, 20_000, Role::Candidate, 7),
+            role_fact(S2, 31_000, Role::Leader, 7),
         ];
-        timeline.take(&next);
-        let wanted = [
+        timeline.record(&next);
+        let expected = [
             (1_000, Some((Role::Follower, 6))),
             (20_000, Some((Role::Candidate, 7))),
             (31_000, Some((Role::Leader, 7))),
         ];
-        assert_eq!(roles(&timeline, S2), wanted);
+        assert_eq!(role_history(&timeline, S2), expected);
         let ends: Vec<_> = timeline
             .role(R1, S2)
-            .expect("it was seen")
+            .expect("track should exist")
             .spans()
             .collect();
         assert_eq!(ends[0].1, Some(VirtualTime::new(20_000)));
@@ -461,30 +466,33 @@ mod tests {
     #[test]
     fn skipped_facts_leave_gap_if_role_changed() {
         let mut timeline = Timeline::default();
-        timeline.take(&frame(1_000));
+        timeline.record(&frame(1_000));
         let mut next = frame(90_000);
         next.facts_skipped = 1;
         next.stores[1].term = Term::new(8);
-        timeline.take(&next);
-        assert_eq!(roles(&timeline, S1), [(1_000, Some((Role::Leader, 6)))]);
-        let wanted = [(1_000, None), (90_000, Some((Role::Follower, 8)))];
-        assert_eq!(roles(&timeline, S2), wanted);
+        timeline.record(&next);
+        assert_eq!(
+            role_history(&timeline, S1),
+            [(1_000, Some((Role::Leader, 6)))]
+        );
+        let expected = [(1_000, None), (90_000, Some((Role::Follower, 8)))];
+        assert_eq!(role_history(&timeline, S2), expected);
     }
 
     #[test]
     fn scheduled_crash_is_marked_at_exact_time() {
         let (mut timeline, mut feed) = (Timeline::default(), Feed::default());
-        timeline.take(&frame(1_000));
+        timeline.record(&frame(1_000));
         let mut next = frame(90_000);
-        next.stores[0].life = Life::Crashed;
-        next.facts = vec![became(S1, 20_000, Role::Leader, 6)];
+        next.stores[0].life = ProcessStatus::Crashed;
+        next.facts = vec![role_fact(S1, 20_000, Role::Leader, 6)];
         next.facts[0].fact.body = FactBody::Crashed(CrashMoment::AfterAppend);
-        feed.take(&next);
-        timeline.take(&next);
-        timeline.mark(&feed);
+        feed.record(&next);
+        timeline.record(&next);
+        timeline.add_marks(&feed);
         let at = VirtualTime::new(20_000);
         assert_eq!(timeline.marks().front().map(|mark| mark.at), Some(at));
-        assert_eq!(timeline.down_from(S1, VirtualTime::ZERO), Some(at));
+        assert_eq!(timeline.first_down_after(S1, VirtualTime::ZERO), Some(at));
     }
 
     #[test]
@@ -493,16 +501,18 @@ mod tests {
         for (now, region) in [(1_000, 2), (5_000, 1)] {
             let mut next = frame(now);
             next.region.id = RegionId::new(region);
-            next.stores[0].life = Life::Crashed;
-            timeline.take(&next);
+            next.stores[0].life = ProcessStatus::Crashed;
+            timeline.record(&next);
         }
-        let elected = timeline.elected(R1, S1).expect("it was the last leader");
-        assert_eq!(timeline.down_from(S1, elected), Some(elected));
-        timeline.take(&frame(9_000));
-        assert_eq!(timeline.down_from(S1, VirtualTime::new(9_000)), None);
+        let elected = timeline
+            .elected(R1, S1)
+            .expect("S1 should have been leader");
+        assert_eq!(timeline.first_down_after(S1, elected), Some(elected));
+        timeline.record(&frame(9_000));
+        assert_eq!(timeline.first_down_after(S1, VirtualTime::new(9_000)), None);
     }
 
-    fn flying(now: u64, messages: Vec<MessageFrame>) -> Frame {
+    fn frame_with_messages(now: u64, messages: Vec<MessageFrame>) -> Frame {
         let mut frame = frame(now);
         frame.messages = messages;
         frame
@@ -511,22 +521,22 @@ mod tests {
     #[test]
     fn message_is_traced_until_arrival_or_loss() {
         let mut timeline = Timeline::default();
-        timeline.take(&flying(1_000, Vec::new()));
+        timeline.record(&frame_with_messages(1_000, Vec::new()));
         let both = [message(1, 2_000, 20_000), message(2, 3_000, 22_000)];
-        timeline.take(&flying(9_000, both.to_vec()));
-        let mut lost = flying(40_000, Vec::new());
+        timeline.record(&frame_with_messages(9_000, both.to_vec()));
+        let mut lost = frame_with_messages(40_000, Vec::new());
         lost.lost = vec![LostMessage {
             message: message(2, 3_000, 22_000),
             at: VirtualTime::new(12_000),
-            reason: LossReason::Hand,
+            reason: LossReason::User,
         }];
-        timeline.take(&lost);
-        let trace = |one: &Trace| {
-            let end = one.end.map(VirtualTime::get);
-            (one.message.id.nth, end, one.is_lost)
+        timeline.record(&lost);
+        let summary = |trace: &Trace| {
+            let end = trace.end.map(VirtualTime::get);
+            (trace.message.id.nth, end, trace.is_lost)
         };
         assert_eq!(
-            timeline.traces().iter().map(trace).collect::<Vec<_>>(),
+            timeline.traces().iter().map(summary).collect::<Vec<_>>(),
             [(1, Some(20_000), false), (2, Some(12_000), true)]
         );
     }
@@ -534,39 +544,39 @@ mod tests {
     #[test]
     fn votes_survive_eviction_by_appends() {
         let mut timeline = Timeline::default();
-        timeline.take(&flying(1_000, Vec::new()));
+        timeline.record(&frame_with_messages(1_000, Vec::new()));
         for tenth in 1..=10 {
             let now = tenth * 100_000;
-            let mut next = flying(now, Vec::new());
+            let mut next = frame_with_messages(now, Vec::new());
             next.arrived = (0..200).map(|nth| message(nth, now - 2, now - 1)).collect();
             next.arrived
                 .iter_mut()
-                .for_each(|one| one.kind = MessageKind::Append);
+                .for_each(|arrived| arrived.kind = MessageKind::Append);
             next.arrived[0].kind = MessageKind::RequestVote;
-            timeline.take(&next);
+            timeline.record(&next);
         }
         let oldest = &timeline.traces()[0].message;
         assert_eq!(
             (oldest.kind, oldest.sent.get()),
             (MessageKind::RequestVote, 99_998)
         );
-        assert_eq!(timeline.traces().len(), TRACES);
+        assert_eq!(timeline.traces().len(), MAX_TRACES);
     }
 
     #[test]
     fn messages_between_frames_are_traced_up_to_limit() {
         let mut timeline = Timeline::default();
-        timeline.take(&flying(1_000, Vec::new()));
-        let mut next = flying(101_000, Vec::new());
+        timeline.record(&frame_with_messages(1_000, Vec::new()));
+        let mut next = frame_with_messages(101_000, Vec::new());
         next.arrived = vec![message(1, 20_000, 31_000)];
-        timeline.take(&next);
+        timeline.record(&next);
         let ends: Vec<_> = timeline.traces().iter().map(|trace| trace.end).collect();
         assert_eq!(ends, [Some(VirtualTime::new(31_000))]);
-        assert!(timeline.sees_all());
-        next = flying(201_000, Vec::new());
+        assert!(timeline.has_all_messages());
+        next = frame_with_messages(201_000, Vec::new());
         next.arrived = (0..256).map(|nth| message(nth, 150_000, 160_000)).collect();
-        timeline.take(&next);
-        assert!(!timeline.sees_all());
+        timeline.record(&next);
+        assert!(!timeline.has_all_messages());
     }
 
     #[test]
@@ -574,12 +584,12 @@ mod tests {
         let mut timeline = Timeline::default();
         let mut feed = Feed::default();
         let mut now = frame(5_000);
-        now.facts = vec![became(S1, 4_000, Role::Leader, 7)];
-        feed.take(&now);
-        timeline.mark(&feed);
-        feed.action(now.now, &Action::Crash { store: S1 }, &[]);
-        timeline.mark(&feed);
-        timeline.mark(&feed);
+        now.facts = vec![role_fact(S1, 4_000, Role::Leader, 7)];
+        feed.record(&now);
+        timeline.add_marks(&feed);
+        feed.record_action(now.now, &Action::Crash { store: S1 }, &[]);
+        timeline.add_marks(&feed);
+        timeline.add_marks(&feed);
         let marks: Vec<_> = timeline.marks().iter().map(|mark| &mark.what).collect();
         assert_eq!(marks, [&What::Action(Action::Crash { store: S1 })]);
     }

@@ -12,9 +12,9 @@ impl State {
     /// The selectable events with their locale keys. Term and index default to the next value.
     #[must_use]
     pub fn until_events(&self) -> [(&'static str, UntilEvent); 8] {
-        let highest = |of: fn(&StoreFrame) -> u64| {
+        let highest = |field: fn(&StoreFrame) -> u64| {
             let stores = self.frame.iter().flat_map(|frame| &frame.stores);
-            stores.map(of).max().unwrap_or_default()
+            stores.map(field).max().unwrap_or_default()
         };
         let term = Term::new(highest(|store| store.term.get()) + 1);
         let index = LogIndex::new(highest(|store| store.commit.get()) + 1);
@@ -48,7 +48,7 @@ impl State {
     #[must_use]
     pub fn can_happen(&self, until: Until) -> bool {
         let stores = self.frame.iter().flat_map(|frame| &frame.stores);
-        let mut stores = stores.filter(|one| until.store.is_none_or(|only| one.id == only));
+        let mut stores = stores.filter(|store| until.store.is_none_or(|only| store.id == only));
         stores.all(|store| match until.event {
             UntilEvent::Term(term) => store.term < term,
             UntilEvent::Index(index) => store.commit < index,
@@ -62,7 +62,7 @@ mod tests {
     use types::id::StoreId;
 
     use super::*;
-    use crate::{commands::tests::page, state::tests::frame};
+    use crate::{commands::tests::open_page, state::tests::frame};
 
     #[test]
     fn reached_term_can_be_awaited_only_on_lagging_store() {
@@ -72,7 +72,7 @@ mod tests {
             store.term = Term::new(term);
         }
         let behind = now.stores[2].id;
-        let state = page(now);
+        let state = open_page(now);
         let next = state.until_events();
         assert!(next.contains(&("until-event-term", UntilEvent::Term(Term::new(8)))));
         let reached = UntilEvent::Term(Term::new(7)).anywhere();

@@ -4,11 +4,11 @@ use types::time::VirtualTime;
 
 /// The default scale, in pixels per second of real time. Slow virtual time is therefore drawn
 /// larger.
-const USUAL: f64 = 100.0;
+const DEFAULT_SCALE: f64 = 100.0;
 /// The smallest and the largest scale, in pixels per second of virtual time.
-const SCALES: (f64, f64) = (2.0, 50_000.0);
+const SCALE_RANGE: (f64, f64) = (2.0, 50_000.0);
 /// Microseconds in a second.
-const SECOND: f64 = 1e6;
+const US_PER_SECOND: f64 = 1e6;
 
 /// A pan or zoom of the timeline.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -36,8 +36,10 @@ impl Viewport {
     /// Pixels per second of virtual time. `speed` is in thousandths.
     #[must_use]
     pub fn scale(&self, speed: u32) -> f64 {
-        let usual = USUAL * 1_000.0 / f64::from(speed.max(1));
-        self.scale.unwrap_or(usual).clamp(SCALES.0, SCALES.1)
+        let default = DEFAULT_SCALE * 1_000.0 / f64::from(speed.max(1));
+        self.scale
+            .unwrap_or(default)
+            .clamp(SCALE_RANGE.0, SCALE_RANGE.1)
     }
 
     /// The time at the right edge, or `None` while following the latest time.
@@ -52,15 +54,15 @@ impl Viewport {
     }
 
     /// Enlarges a short run of `length_us` microseconds until it fills `width` pixels.
-    pub fn enlarge(&mut self, length_us: u64, width: f64) {
-        let scale = width / (length_us.max(1) as f64 / SECOND);
-        self.scale = (scale > USUAL).then(|| scale.min(SCALES.1));
+    pub fn zoom_in_to_fit(&mut self, length_us: u64, width: f64) {
+        let scale = width / (length_us.max(1) as f64 / US_PER_SECOND);
+        self.scale = (scale > DEFAULT_SCALE).then(|| scale.min(SCALE_RANGE.1));
     }
 
     /// Fits the last `length_us` microseconds into `width` pixels, regardless of speed.
     pub fn fit(&mut self, length_us: u64, width: f64) {
-        let scale = width / (length_us.max(1) as f64 / SECOND);
-        self.scale = Some(scale.clamp(SCALES.0, USUAL * 10.0));
+        let scale = width / (length_us.max(1) as f64 / US_PER_SECOND);
+        self.scale = Some(scale.clamp(SCALE_RANGE.0, DEFAULT_SCALE * 10.0));
     }
 
     /// Follows the newest moment again, at the same scale.
@@ -70,20 +72,20 @@ impl Viewport {
 
     /// Centers `at` on a timeline of `width` pixels unless it is already visible. Never scrolls
     /// past `now`.
-    pub fn keep_in_sight(&mut self, at: VirtualTime, now: VirtualTime, speed: u32, width: f64) {
+    pub fn scroll_into_view(&mut self, at: VirtualTime, now: VirtualTime, speed: u32, width: f64) {
         let Some(end) = self.end else {
             return;
         };
-        let seen_us = width / 2.0 / self.scale(speed) * SECOND;
-        let is_in_sight = at <= end && (end.since(at) as f64) < seen_us;
-        if !is_in_sight {
-            self.end = Some(at.plus((seen_us / 2.0) as u64).min(now));
+        let visible_us = width / 2.0 / self.scale(speed) * US_PER_SECOND;
+        let is_visible = at <= end && (end.since(at) as f64) < visible_us;
+        if !is_visible {
+            self.end = Some(at.plus((visible_us / 2.0) as u64).min(now));
         }
     }
 
     /// Whether the viewport has its default scale and follows the newest moment.
     #[must_use]
-    pub fn is_usual(&self) -> bool {
+    pub fn is_default(&self) -> bool {
         *self == Self::default()
     }
 
@@ -92,12 +94,12 @@ impl Viewport {
         let scale = self.scale(speed);
         let end = self.end.unwrap_or(now).get() as f64;
         let edge = match change {
-            ViewportChange::Zoom(by, behind) => {
-                let next = (scale * by).clamp(SCALES.0, SCALES.1);
+            ViewportChange::Zoom(factor, offset) => {
+                let next = (scale * factor).clamp(SCALE_RANGE.0, SCALE_RANGE.1);
                 self.scale = Some(next);
-                end + (behind / next - behind / scale) * SECOND
+                end + (offset / next - offset / scale) * US_PER_SECOND
             }
-            ViewportChange::Back(pixels) => end - pixels / scale * SECOND,
+            ViewportChange::Back(pixels) => end - pixels / scale * US_PER_SECOND,
             ViewportChange::Grab => return,
             ViewportChange::Live => {
                 *self = Self::default();
@@ -112,13 +114,13 @@ impl Viewport {
 /// The time between two marks on the axis, in microseconds. Marks are at least `apart` pixels from
 /// each other.
 #[must_use]
-pub fn tick(scale: f64, apart: f64) -> u64 {
-    let least = apart / scale * SECOND;
+pub fn tick_interval(scale: f64, min_gap: f64) -> u64 {
+    let min_step = min_gap / scale * US_PER_SECOND;
     let steps = (0..).flat_map(|power| [1, 2, 5].map(|digit| digit * 10_u64.pow(power)));
     steps
         .take(48)
-        .find(|step| *step as f64 >= least)
-        .unwrap_or(SECOND as u64)
+        .find(|step| *step as f64 >= min_step)
+        .unwrap_or(US_PER_SECOND as u64)
 }
 
 #[cfg(test)]
@@ -138,7 +140,7 @@ mod tests {
         assert_eq!((viewport.scale(1_000), viewport.scale(100)), (200.0, 200.0));
         assert_eq!(viewport.end(), None);
         viewport.apply(ViewportChange::Live, NOW, 1_000);
-        assert!(viewport.is_usual());
+        assert!(viewport.is_default());
     }
 
     #[test]
@@ -163,20 +165,20 @@ mod tests {
     }
 
     #[test]
-    fn keep_in_sight_stops_at_end_of_run() {
+    fn scroll_into_view_stops_at_end_of_run() {
         let mut viewport = Viewport::default();
         viewport.hold(VirtualTime::new(2_000_000));
         for (at, end) in [(3_000_000, 5_000_000), (9_000_000, 10_000_000)] {
-            viewport.keep_in_sight(VirtualTime::new(at), NOW, 1_000, 800.0);
+            viewport.scroll_into_view(VirtualTime::new(at), NOW, 1_000, 800.0);
             assert_eq!(viewport.end(), Some(VirtualTime::new(end)));
         }
     }
 
     #[test]
     fn axis_ticks_are_round_and_spaced() {
-        assert_eq!(tick(100.0, 80.0), 1_000_000);
-        assert_eq!(tick(1_000.0, 80.0), 100_000);
-        assert_eq!(tick(30.0, 80.0), 5_000_000);
-        assert_eq!(tick(10_000.0, 80.0), 10_000);
+        assert_eq!(tick_interval(100.0, 80.0), 1_000_000);
+        assert_eq!(tick_interval(1_000.0, 80.0), 100_000);
+        assert_eq!(tick_interval(30.0, 80.0), 5_000_000);
+        assert_eq!(tick_interval(10_000.0, 80.0), 10_000);
     }
 }

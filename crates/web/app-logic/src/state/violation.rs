@@ -6,7 +6,7 @@ use types::{
     id::StoreId,
     raft::{CommitEvidence, LogIndex, RaftFact, Role, VoteVerdict},
     time::VirtualTime,
-    verdict::{Invariant, Seen, Violation},
+    verdict::{Invariant, TraceEvent, Violation},
     view::FactBody,
 };
 
@@ -18,7 +18,7 @@ use super::{
 };
 
 /// Maximum number of events shown as causes of a violation.
-const REASONS: usize = 6;
+const MAX_CAUSES: usize = 6;
 
 /// Why a store is marked on the stage.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -53,7 +53,7 @@ impl State {
 
     /// Why a store is marked, if it is.
     #[must_use]
-    pub fn mark_of(&self, store: StoreId) -> Option<Mark> {
+    pub fn store_mark(&self, store: StoreId) -> Option<Mark> {
         let violation = self.visible_violation();
         if violation.is_some_and(|violation| violation.store == store) {
             return Some(Mark::Violation);
@@ -68,7 +68,7 @@ impl State {
 
     /// The log index of the visible violation, if it concerns an entry of the shown region.
     #[must_use]
-    pub fn broken_index(&self) -> Option<LogIndex> {
+    pub fn violated_index(&self) -> Option<LogIndex> {
         let violation = self.visible_violation()?;
         let is_shown = self.region()?.id == violation.region;
         (is_shown && violation.index > LogIndex::ZERO).then_some(violation.index)
@@ -77,7 +77,7 @@ impl State {
     /// The number of voters that had persisted the entry at the time of the violation, and the
     /// total number of voters. Returns `None` if no available frame has that information.
     #[must_use]
-    pub fn holders_at_violation(&self) -> Option<(usize, usize)> {
+    pub fn replicas_at_violation(&self) -> Option<(usize, usize)> {
         let violation = self.violation.as_deref()?;
         let newest = self.past.as_ref().map(|past| &*past.live);
         let mut frames = self.frame.as_deref().into_iter().chain(newest);
@@ -89,8 +89,8 @@ impl State {
         let Slot::Entry(entry) = slot(store(violation.store)?, violation.index) else {
             return None;
         };
-        let holds = |one: &&StoreFrame| match slot(one, entry.index) {
-            Slot::Entry(other) => other.term == entry.term && entry.index <= one.durable,
+        let holds = |store: &&StoreFrame| match slot(store, entry.index) {
+            Slot::Entry(other) => other.term == entry.term && entry.index <= store.durable,
             Slot::Compacted | Slot::Missing => false,
         };
         let voters = self.voting_stores();
@@ -107,7 +107,7 @@ impl State {
     pub fn other_leader(&self) -> Option<StoreId> {
         let violation = self.violation.as_deref()?;
         let mut steps = violation.trace.iter();
-        let is_leader = |seen: Seen| seen == Seen::Role(Role::Leader, violation.term);
+        let is_leader = |seen: TraceEvent| seen == TraceEvent::Role(Role::Leader, violation.term);
         let found = steps.find(|step| step.store != violation.store && is_leader(step.seen));
         found.map(|step| step.store)
     }
@@ -115,23 +115,23 @@ impl State {
     /// The events that led to the violation, oldest first: what the user did, elections, and
     /// commits.
     #[must_use]
-    pub fn reasons_of_violation(&self) -> Vec<&Line> {
+    pub fn violation_causes(&self) -> Vec<&Line> {
         let Some(violation) = self.violation.as_deref() else {
             return Vec::new();
         };
         let lines = self.feed.lines.iter();
         let before = lines.filter(|line| line.newest() <= violation.moment.at);
-        let reasons = before.filter(|line| self.is_reason(&line.what, violation));
-        let mut reasons: Vec<&Line> = reasons.take(REASONS).collect();
+        let reasons = before.filter(|line| self.is_cause(&line.what, violation));
+        let mut reasons: Vec<&Line> = reasons.take(MAX_CAUSES).collect();
         small_sort::sort_by_key(&mut reasons, |line| (line.newest(), line.number));
         reasons
     }
 
-    fn is_reason(&self, what: &What, violation: &Violation) -> bool {
+    fn is_cause(&self, what: &What, violation: &Violation) -> bool {
         let fact = match what {
             What::Action(Action::Set { .. } | Action::Message { .. }) => return false,
-            What::Action(Action::Rule { .. }) => return !self.is_secret(what),
-            What::Action(_) | What::Ways { .. } => return true,
+            What::Action(Action::Rule { .. }) => return !self.reveals_bug(what),
+            What::Action(_) | What::Links { .. } => return true,
             What::Late(_) | What::Skipped(_) => return false,
             What::Fact(fact) => &fact.fact,
         };
@@ -174,10 +174,10 @@ mod tests {
     };
 
     use super::*;
-    use crate::{commands::tests::page, state::tests::frame};
+    use crate::{commands::tests::open_page, state::tests::frame};
 
     /// A page whose second store committed entry 7 alone, at 4,000.
-    fn violated(now: u64) -> State {
+    fn page_with_violation(now: u64) -> State {
         let mut frame = frame(now);
         let entry = |term| EntryBrief {
             index: LogIndex::new(7),
@@ -188,7 +188,7 @@ mod tests {
             store.durable = LogIndex::new(7);
             store.entries = vec![entry(if store.id.get() == 2 { 6 } else { 7 })];
         }
-        let mut state = page(frame);
+        let mut state = open_page(frame);
         state.violation = Some(Rc::new(Violation {
             invariant: Invariant::CommittedOnQuorum,
             store: StoreId::new(2),
@@ -210,21 +210,24 @@ mod tests {
 
     #[test]
     fn violation_is_visible_from_its_event() {
-        assert_eq!(violated(3_999).visible_violation(), None);
-        assert!(violated(4_000).visible_violation().is_some());
+        assert_eq!(page_with_violation(3_999).visible_violation(), None);
+        assert!(page_with_violation(4_000).visible_violation().is_some());
         // The live run has continued past the violation.
-        assert_eq!(violated(5_000).visible_violation(), None);
+        assert_eq!(page_with_violation(5_000).visible_violation(), None);
     }
 
     #[test]
     fn holders_count_only_matching_entries() {
-        assert_eq!(violated(4_000).holders_at_violation(), Some((1, 5)));
-        assert_eq!(violated(3_999).holders_at_violation(), None);
+        assert_eq!(
+            page_with_violation(4_000).replicas_at_violation(),
+            Some((1, 5))
+        );
+        assert_eq!(page_with_violation(3_999).replicas_at_violation(), None);
     }
 
     #[test]
     fn reasons_exclude_follower_role_changes() {
-        let mut state = violated(4_000);
+        let mut state = page_with_violation(4_000);
         let role = |store, at, role| FactFrame {
             store: StoreId::new(store),
             at: VirtualTime::new(at),
@@ -240,16 +243,16 @@ mod tests {
                 }),
             },
         };
-        let mut told = frame(3_000);
-        told.facts = vec![role(3, 2_900, Role::Leader), role(1, 2_950, Role::Follower)];
+        let mut earlier = frame(3_000);
+        earlier.facts = vec![role(3, 2_900, Role::Leader), role(1, 2_950, Role::Follower)];
         state
             .feed
-            .action(VirtualTime::new(2_000), &Action::Heal, &[]);
-        state.feed.take(&told);
+            .record_action(VirtualTime::new(2_000), &Action::Heal, &[]);
+        state.feed.record(&earlier);
         state
             .feed
-            .action(VirtualTime::new(4_500), &Action::Heal, &[]);
-        let reasons = state.reasons_of_violation();
+            .record_action(VirtualTime::new(4_500), &Action::Heal, &[]);
+        let reasons = state.violation_causes();
         let times: Vec<u64> = reasons.iter().map(|line| line.newest().get()).collect();
         assert_eq!(times, [2_000, 2_900]);
     }

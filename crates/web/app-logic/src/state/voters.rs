@@ -2,7 +2,7 @@
 //! everything needs a majority of both.
 
 use types::{
-    frame::{Life, StoreFrame},
+    frame::{ProcessStatus, StoreFrame},
     id::StoreId,
     joint::JointVoters,
     raft::{LogIndex, Role},
@@ -57,7 +57,7 @@ impl State {
     /// The old and new voters during joint consensus.
     #[must_use]
     pub fn joint(&self) -> Option<&JointVoters> {
-        self.reported()?.joint.as_ref()
+        self.reported_region()?.joint.as_ref()
     }
 
     /// During joint consensus, `(running voters among stores, voters)` for the old and the new
@@ -98,7 +98,7 @@ impl State {
     pub fn joint_progress(&self) -> Option<JointProgress> {
         self.joint()?;
         let frame = self.frame.as_ref()?;
-        let asks = |store: &&StoreFrame| {
+        let is_candidate = |store: &&StoreFrame| {
             is_alive(&store.life)
                 && matches!(store.role, Role::Candidate | Role::PreCandidate)
                 && store_state::joint(store).is_some()
@@ -107,7 +107,7 @@ impl State {
         let candidate = frame
             .stores
             .iter()
-            .filter(asks)
+            .filter(is_candidate)
             .max_by_key(|store| store.term);
         let candidate =
             candidate.filter(|candidate| leader.is_none_or(|leader| leader.term < candidate.term));
@@ -119,7 +119,7 @@ impl State {
             }),
             (None, Some(leader)) => (JointSubject::Entry(leader.last.index), &|voter| {
                 self.store(voter)
-                    .is_some_and(|store| has(store, leader, leader.last.index))
+                    .is_some_and(|store| has_persisted(store, leader, leader.last.index))
             }),
             (None, None) => return None,
         };
@@ -135,7 +135,7 @@ impl State {
     /// Whether the leader's entry at `index` lacks the old and the new majority. Returns `None`
     /// outside joint consensus or if the entry is committed.
     #[must_use]
-    pub fn lacks(&self, index: LogIndex) -> Option<(bool, bool)> {
+    pub fn missing_majorities(&self, index: LogIndex) -> Option<(bool, bool)> {
         let leader = self.joint().and(self.leader())?;
         let joint = store_state::joint(leader)?;
         if index <= leader.commit || index > leader.last.index {
@@ -143,7 +143,7 @@ impl State {
         }
         let lacks = |voters: &[StoreId]| {
             let stores = voters.iter().filter_map(|voter| self.store(*voter));
-            let holders = stores.filter(|store| has(store, leader, index));
+            let holders = stores.filter(|store| has_persisted(store, leader, index));
             !is_majority(holders.count(), voters.len())
         };
         Some((lacks(&joint.old), lacks(&joint.new)))
@@ -151,11 +151,14 @@ impl State {
 }
 
 /// Whether the disk of `store` has the leader's entry at `index`.
-fn has(store: &StoreFrame, leader: &StoreFrame, index: LogIndex) -> bool {
+fn has_persisted(store: &StoreFrame, leader: &StoreFrame, index: LogIndex) -> bool {
     let term = |store| match slot(store, index) {
         Slot::Entry(entry) => Some(entry.term),
         Slot::Compacted | Slot::Missing => None,
     };
-    let is_there = slot(store, index) == Slot::Compacted || term(store) == term(leader);
-    is_there && store.durable >= index && store.life != Life::Starting && store.peer.is_some()
+    let is_present = slot(store, index) == Slot::Compacted || term(store) == term(leader);
+    is_present
+        && store.durable >= index
+        && store.life != ProcessStatus::Starting
+        && store.peer.is_some()
 }

@@ -1,6 +1,6 @@
 //! A run of the user's own servers on the stage, instead of the cluster.
 
-use protocol::{AskId, watched::WatchedMoment};
+use protocol::{RequestId, watched::WatchedMoment};
 use types::{id::StoreId, raft::LogIndex, time::VirtualTime};
 
 use super::{Phase, State};
@@ -8,7 +8,7 @@ use super::{Phase, State};
 #[derive(Debug, Clone, PartialEq)]
 pub struct WatchedRun {
     /// The query that opens it. This query and all later ones end with the run.
-    pub(crate) ask: AskId,
+    pub(crate) request_id: RequestId,
     /// The key moments that explain the run.
     pub moments: Vec<WatchedMoment>,
     /// The log index that the moments refer to, or 0 for none.

@@ -1,6 +1,6 @@
 //! The first-visit welcome, which suggests an action based on the cluster's state.
 
-use types::{frame::Life, id::StoreId};
+use types::{frame::ProcessStatus, id::StoreId};
 
 use super::{Phase, State};
 
@@ -21,17 +21,21 @@ impl State {
     /// Whether the page shows the welcome.
     #[must_use]
     pub fn shows_welcome(&self) -> bool {
-        let is_there = matches!(self.phase, Phase::Booting | Phase::Opening | Phase::Open);
-        let is_calm = self.verdict.is_none() && self.past.is_none() && self.setup.lesson.is_none();
-        self.welcome && is_there && !self.setup.is_scenario_live() && is_calm
+        let is_usable = matches!(self.phase, Phase::Booting | Phase::Opening | Phase::Open);
+        let is_unobstructed =
+            self.verdict.is_none() && self.past.is_none() && self.setup.lesson.is_none();
+        self.welcome && is_usable && !self.setup.is_scenario_live() && is_unobstructed
     }
 
     /// The action to propose now.
     #[must_use]
     pub fn first_step(&self) -> FirstStep {
         let is_down = |store: &StoreId| {
-            let life = self.process_state(*store);
-            matches!(life, Some(Life::Crashed | Life::Stopped(_)))
+            let status = self.process_state(*store);
+            matches!(
+                status,
+                Some(ProcessStatus::Crashed | ProcessStatus::Stopped(_))
+            )
         };
         if self.phase == Phase::Open && !self.running() {
             return FirstStep::Play;

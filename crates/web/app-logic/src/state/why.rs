@@ -1,9 +1,9 @@
 //! A *Why?* query and the replay worker's response.
 
-use protocol::AskId;
+use protocol::RequestId;
 use types::{
     event::EventId,
-    frame::{Happening, MessageFrame, StoreFrame, WhyTopic},
+    frame::{MessageFrame, StoreFrame, TimelineItem, WhyTopic},
 };
 
 use super::{State, feed::What};
@@ -15,22 +15,22 @@ pub struct Why {
     /// The store's state at the time of the query, or `None` for a query about an operation.
     pub store: Option<Box<StoreFrame>>,
     /// The causes, oldest first, or `None` until the replay worker responds.
-    pub reasons: Option<Vec<Happening>>,
-    pub(crate) ask: AskId,
+    pub reasons: Option<Vec<TimelineItem>>,
+    pub(crate) request_id: RequestId,
 }
 
 impl State {
     /// The event that caused a store to send this response, if it is still in the feed. The
     /// response may have been sent later, after a disk write.
     #[must_use]
-    pub fn cause_of(&self, answer: &MessageFrame) -> Option<EventId> {
+    pub fn response_cause(&self, response: &MessageFrame) -> Option<EventId> {
         let causes = self.feed.lines.iter().filter_map(|line| match &line.what {
             What::Fact(fact) => {
-                let is_its = fact.store == answer.from && fact.fact.region == answer.region;
-                (is_its && fact.fact.body.has_reasons()).then_some(fact.fact.cause)
+                let is_sender = fact.store == response.from && fact.fact.region == response.region;
+                (is_sender && fact.fact.body.is_explainable()).then_some(fact.fact.cause)
             }
             _ => None,
         });
-        causes.filter(|cause| *cause <= answer.id.event).max()
+        causes.filter(|cause| *cause <= response.id.event).max()
     }
 }

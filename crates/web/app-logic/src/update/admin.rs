@@ -32,7 +32,7 @@ impl State {
                     self.notify(PageNotice::AdminFailed(*id, action.clone(), error));
                 }
                 AdminState::Done => self.notices.retain(
-                    |notice| !matches!(notice.what, PageNotice::AdminFailed(of, ..) if of == *id),
+                    |notice| !matches!(notice.what, PageNotice::AdminFailed(failed, ..) if failed == *id),
                 ),
             }
         }
@@ -40,7 +40,7 @@ impl State {
 
     /// Removes notices about a waiting scheduler once it can act again.
     pub(super) fn clear_wait_notices(&mut self) {
-        if self.scheduler_acts().is_ok() {
+        if self.ensure_scheduler_can_act().is_ok() {
             self.notices
                 .retain(|notice| !matches!(notice.what, PageNotice::Waits(_)));
         }
@@ -59,7 +59,7 @@ mod tests {
     };
 
     use super::*;
-    use crate::{commands::tests::page, state::tests::frame, update::Event};
+    use crate::{commands::tests::open_page, state::tests::frame, update::Event};
 
     fn with_request(now_us: u64, state: AdminState) -> Frame {
         let (region, key) = (RegionId::new(1), None);
@@ -85,7 +85,7 @@ mod tests {
 
     #[test]
     fn failure_is_reported_once() {
-        let mut page = page(with_request(0, AdminState::Pending));
+        let mut page = open_page(with_request(0, AdminState::Pending));
         assert_eq!(notices_after(&mut page, TIMED_OUT), 1);
         page.notices.clear();
         assert_eq!(notices_after(&mut page, TIMED_OUT), 0);
@@ -93,14 +93,14 @@ mod tests {
 
     #[test]
     fn late_completion_removes_notice() {
-        let mut page = page(with_request(0, TIMED_OUT));
+        let mut page = open_page(with_request(0, TIMED_OUT));
         assert_eq!(page.notices.len(), 1);
         assert_eq!(notices_after(&mut page, AdminState::Done), 0);
     }
 
     #[test]
     fn first_frame_ignores_old_failures() {
-        let page = page(with_request(2 * RECENT_US, TIMED_OUT));
+        let page = open_page(with_request(2 * RECENT_US, TIMED_OUT));
         assert_eq!(page.notices.len(), 0);
     }
 }

@@ -2,7 +2,7 @@
 //! parameter.
 
 use protocol::{Goal, OtherRun, ReplayError, ReplayJob, ReplayResult, ToConductor};
-use types::{frame::Happening, id::StoreId};
+use types::{frame::TimelineItem, id::StoreId};
 
 use super::Effect;
 use crate::state::{
@@ -18,8 +18,8 @@ impl State {
         purposes.any(|purpose| *purpose == Purpose::Schedule)
     }
 
-    pub(super) fn ask_for_schedule(&mut self) -> Vec<Effect> {
-        let invariant = self.violation.as_ref().map(|one| one.invariant);
+    pub(super) fn request_schedule(&mut self) -> Vec<Effect> {
+        let invariant = self.violation.as_ref().map(|violation| violation.invariant);
         let demo = self.shown_bug.as_ref().map(|bug| bug.demo.clone());
         let (Some(invariant), Some(demo)) = (invariant, demo) else {
             return Vec::new();
@@ -27,13 +27,13 @@ impl State {
         if self.past.is_none() || self.is_searching_schedule() {
             return Vec::new();
         }
-        let ask = self.ask(Purpose::Schedule);
+        let id = self.new_request(Purpose::Schedule);
         let job = ReplayJob::OtherSchedule { demo, invariant };
-        vec![Effect::send(ToConductor::Replay { ask, job })]
+        vec![Effect::send(ToConductor::Replay { id, job })]
     }
 
     /// Replaces the shown run with the schedule that was found.
-    pub(super) fn found_schedule(
+    pub(super) fn on_schedule_found(
         &mut self,
         result: Result<ReplayResult, ReplayError>,
         real_ms: f64,
@@ -52,7 +52,7 @@ impl State {
                 // The replay worker has the new run already, and the cluster stays paused.
                 drop(self.go_live());
                 self.pending_speed = PendingSpeed::default();
-                let effects = self.watched(Ok(result), real_ms);
+                let effects = self.on_run_opened(Ok(result), real_ms);
                 if let Some(past) = &mut self.past {
                     past.resumes = resumes;
                 }
@@ -83,27 +83,27 @@ impl State {
 
     /// Starts playing a bug's run. A run opened from a link seeks to just before the last action
     /// instead, so that the user can watch its consequences.
-    pub(super) fn begin_bug(
+    pub(super) fn start_bug_run(
         &mut self,
         bug: &ShownBug,
-        actions: &[Happening],
+        actions: &[TimelineItem],
         real_ms: f64,
     ) -> Vec<Effect> {
-        self.look_at_effect(bug);
+        self.focus_bug_effect(bug);
         let mut actions = actions.iter().rev();
         let last = actions.find_map(|action| match action {
-            Happening::Act { at, .. } => Some(at.prev()),
-            Happening::Fact(_) => None,
+            TimelineItem::Act { at, .. } => Some(at.prev()),
+            TimelineItem::Fact(_) => None,
         });
         match last.filter(|_| bug.is_linked) {
             Some(before) => self.go_to(Goal::Time(before)),
-            None => self.play_file(real_ms),
+            None => self.toggle_playback(real_ms),
         }
     }
 
     /// Selects the store on which the effect of the bug will be visible, and opens the panel that
     /// shows it.
-    fn look_at_effect(&mut self, bug: &ShownBug) {
+    fn focus_bug_effect(&mut self, bug: &ShownBug) {
         let Some(store) = self.store_to_look_at(bug) else {
             return;
         };
@@ -153,13 +153,13 @@ mod tests {
         update::{Event, Msg, PastMsg},
     };
 
-    const BUG: &str = "snapshot_keeps_the_old_log";
+    const BUG_NAME: &str = "snapshot_keeps_the_old_log";
 
     fn receive(state: &mut State, message: FromConductor) -> Vec<ToConductor> {
-        sent(state.update(Event::Conductor(Box::new(message)), 0.0))
+        sent_messages(state.update(Event::Conductor(Box::new(message)), 0.0))
     }
 
-    fn sent(effects: Vec<Effect>) -> Vec<ToConductor> {
+    fn sent_messages(effects: Vec<Effect>) -> Vec<ToConductor> {
         let sent = effects.into_iter().filter_map(|effect| match effect {
             Effect::Send(message) => Some(*message),
             _ => None,
@@ -168,9 +168,9 @@ mod tests {
     }
 
     /// A run from 1,000 to 901,000 µs that has one action at 500,000 µs and violates an invariant.
-    fn shown(demo: Demo) -> ReplayResult {
-        let film = vec![frame(1_000), frame(901_000)];
-        let (event, at) = (film[1].event, film[1].now);
+    fn bug_run_result(demo: Demo) -> ReplayResult {
+        let frames = vec![frame(1_000), frame(901_000)];
+        let (event, at) = (frames[1].event, frames[1].now);
         ReplayResult {
             violation: Some(Box::new(Violation {
                 invariant: Invariant::LogMatching,
@@ -183,8 +183,8 @@ mod tests {
                 trace: Vec::new(),
             })),
             demo: Some(Box::new(demo)),
-            film,
-            happenings: vec![Happening::Act {
+            frames,
+            happenings: vec![TimelineItem::Act {
                 at: VirtualTime::new(500_000),
                 event,
                 action: Action::Heal,
@@ -194,16 +194,16 @@ mod tests {
     }
 
     /// A page whose URL names a bug, with the id of the request for the bug's run.
-    fn linked() -> (State, protocol::AskId, Demo) {
-        let setup = Setup::from_pairs([("bug".to_owned(), BUG.to_owned())]);
+    fn page_with_bug_link() -> (State, protocol::RequestId, Demo) {
+        let setup = Setup::from_pairs([("bug".to_owned(), BUG_NAME.to_owned())]);
         let mut state = State::new(setup, Theme::Auto, Lang::En);
-        let effects = state.first();
+        let effects = state.initial_effects();
         let question = effects.iter().find_map(|effect| match effect {
             Effect::Finder(question) => Some(question),
             _ => None,
         });
-        let library = Library::read().expect("it is complete");
-        let answer = library.answer(question.expect("the finder is asked"));
+        let library = Library::read().expect("valid library");
+        let answer = library.answer(question.expect("finder should be queried"));
         // The cluster is not open yet.
         assert_eq!(state.update(Event::Finder(Ok(answer)), 0.0), []);
         state.phase = Phase::Open;
@@ -211,7 +211,7 @@ mod tests {
         match &receive(&mut state, frame)[..] {
             [
                 ToConductor::Watch {
-                    ask,
+                    id,
                     run:
                         OtherRun::Bug {
                             demo,
@@ -219,8 +219,8 @@ mod tests {
                         },
                 },
             ] => {
-                assert_eq!(demo.bug, BUG);
-                (state, *ask, (**demo).clone())
+                assert_eq!(demo.bug, BUG_NAME);
+                (state, *id, (**demo).clone())
             }
             other => panic!("{other:?}"),
         }
@@ -228,80 +228,80 @@ mod tests {
 
     #[test]
     fn bug_link_seeks_before_last_action() {
-        let (mut state, ask, demo) = linked();
-        let result = Ok(shown(demo));
-        let sent = receive(&mut state, FromConductor::Replay { ask, result });
-        let goes = sent.iter().any(|message| match message {
+        let (mut state, id, demo) = page_with_bug_link();
+        let result = Ok(bug_run_result(demo));
+        let sent = receive(&mut state, FromConductor::Replay { id, result });
+        let seeks = sent.iter().any(|message| match message {
             ToConductor::Replay {
                 job: ReplayJob::Go { to, .. },
                 ..
             } => *to == Goal::Time(VirtualTime::new(499_999)),
             _ => false,
         });
-        assert!(goes, "{sent:?}");
-        assert!(!state.plays_past());
+        assert!(seeks, "{sent:?}");
+        assert!(!state.is_playing_recording());
     }
 
     #[test]
     fn bug_run_selects_affected_store_and_panel() {
-        let (mut state, ask, demo) = linked();
+        let (mut state, id, demo) = page_with_bug_link();
         let bug = state.shown_bug.as_mut().expect("a run was opened");
         (bug.demo.store, bug.demo.panel) = (2, "client".to_owned());
         let violation = None;
         let result = Ok(ReplayResult {
             violation,
-            ..shown(demo)
+            ..bug_run_result(demo)
         });
-        receive(&mut state, FromConductor::Replay { ask, result });
+        receive(&mut state, FromConductor::Replay { id, result });
         assert_eq!(state.selected, Some(StoreId::new(2)));
         assert_eq!(state.dock.panel, Panel::Client);
     }
 
     #[test]
     fn other_schedule_replaces_run_until_closed() {
-        let (mut state, ask, demo) = linked();
-        let result = Ok(shown(demo.clone()));
-        receive(&mut state, FromConductor::Replay { ask, result });
+        let (mut state, id, demo) = page_with_bug_link();
+        let result = Ok(bug_run_result(demo.clone()));
+        receive(&mut state, FromConductor::Replay { id, result });
         let search = Event::Msg(Msg::Past(PastMsg::OtherSchedule));
-        let asked = sent(state.update(search.clone(), 0.0));
-        let [ToConductor::Replay { ask, .. }] = asked[..] else {
-            panic!("{asked:?}");
+        let requests = sent_messages(state.update(search.clone(), 0.0));
+        let [ToConductor::Replay { id, .. }] = requests[..] else {
+            panic!("{requests:?}");
         };
         assert_eq!(
             state.update(search.clone(), 0.0),
             [],
             "one search at a time"
         );
-        let result = Ok(shown(Demo { seed: 7, ..demo }));
-        let sent = receive(&mut state, FromConductor::Replay { ask, result });
+        let result = Ok(bug_run_result(Demo { seed: 7, ..demo }));
+        let sent = receive(&mut state, FromConductor::Replay { id, result });
         assert!(!sent.contains(&ToConductor::EndWatch), "{sent:?}");
         assert_eq!(state.shown_bug.as_ref().map(|bug| bug.demo.seed), Some(7));
         assert!(!state.running());
-        let closed = self::sent(state.update(Event::Msg(Msg::Past(PastMsg::GoLive)), 0.0));
-        let goes_on = [ToConductor::EndWatch, ToConductor::Run(Run::Play)];
-        assert_eq!(closed, goes_on);
+        let closed = self::sent_messages(state.update(Event::Msg(Msg::Past(PastMsg::GoLive)), 0.0));
+        let expected = [ToConductor::EndWatch, ToConductor::Run(Run::Play)];
+        assert_eq!(closed, expected);
         let now = state.frame.as_ref().map(|frame| frame.now.get());
         assert_eq!(now, Some(9_000));
-        assert_eq!(state.update(search, 0.0), [], "there is no run");
+        assert_eq!(state.update(search, 0.0), [], "no run is open");
     }
 
     #[test]
     fn failed_schedule_search_keeps_run_and_notifies() {
-        let (mut state, ask, demo) = linked();
+        let (mut state, id, demo) = page_with_bug_link();
         receive(
             &mut state,
             FromConductor::Replay {
-                ask,
-                result: Ok(shown(demo)),
+                id,
+                result: Ok(bug_run_result(demo)),
             },
         );
         let search = Event::Msg(Msg::Past(PastMsg::OtherSchedule));
-        let asked = sent(state.update(search, 0.0));
-        let [ToConductor::Replay { ask, .. }] = asked[..] else {
-            panic!("{asked:?}");
+        let requests = sent_messages(state.update(search, 0.0));
+        let [ToConductor::Replay { id, .. }] = requests[..] else {
+            panic!("{requests:?}");
         };
         let result = Err(ReplayError::NoSchedule);
-        receive(&mut state, FromConductor::Replay { ask, result });
+        receive(&mut state, FromConductor::Replay { id, result });
         assert!(state.past.is_some());
         assert_eq!(state.notices.len(), 1);
     }

@@ -23,11 +23,11 @@ impl State {
                 self.client.error = None;
                 Vec::new()
             }
-            ClientMsg::Submit(request) if !self.client.offers(request) => Vec::new(),
+            ClientMsg::Submit(request) if !self.client.supports(request) => Vec::new(),
             ClientMsg::Submit(request) => {
                 self.client.error = None;
                 self.overlay = None;
-                self.order(self.client.action(request), Purpose::Submit)
+                self.send_action(self.client.action(request), Purpose::Submit)
             }
         }
     }

@@ -13,7 +13,7 @@ use crate::state::{
     files::parameter,
     page::Overlay,
     ring::Ring,
-    setup::{self, usual},
+    setup::{self, default_settings},
 };
 
 /// A user action on settings or clusters.
@@ -28,7 +28,7 @@ pub enum ClusterMsg {
     /// Keeps a cluster even though its settings differ from the URL.
     KeepSettings,
     /// Opens another cluster with the URL's settings.
-    OpenBeside,
+    OpenAlternate,
     /// Types the name of a new cluster.
     Name(String),
     /// Sets whether to keep the current cluster when a new one starts.
@@ -38,7 +38,7 @@ pub enum ClusterMsg {
     /// Wipes every disk and restarts the cluster.
     Reset {
         /// Whether to use the URL's settings instead of the current ones.
-        as_asked: bool,
+        use_url_settings: bool,
     },
     /// Takes the cluster over from the other tab.
     TakeOver,
@@ -47,7 +47,7 @@ pub enum ClusterMsg {
     /// Reloads the page.
     Reload,
     /// Opens the cluster without the URL's settings.
-    PlainAddress,
+    OpenPlainUrl,
     /// Chooses another cluster to delete, or none.
     Choose(Option<ClusterName>),
     /// Deletes the chosen cluster.
@@ -75,7 +75,7 @@ impl State {
                 settings.into_iter().flat_map(set).collect()
             }
             ClusterMsg::KeepSettings => self.keep_settings(),
-            ClusterMsg::OpenBeside => self.open_beside(),
+            ClusterMsg::OpenAlternate => self.open_alternate(),
             ClusterMsg::Name(text) => {
                 self.forms.new_name = text;
                 Vec::new()
@@ -86,8 +86,8 @@ impl State {
             }
             ClusterMsg::Start => self.start_cluster(),
             // The script of a scene may have changed settings.
-            ClusterMsg::Reset { as_asked } => {
-                self.reset_with(match as_asked || self.host.scene.is_some() {
+            ClusterMsg::Reset { use_url_settings } => {
+                self.reset_with(match use_url_settings || self.host.scene.is_some() {
                     true => self.setup.settings,
                     false => self.settings(),
                 })
@@ -95,9 +95,11 @@ impl State {
             ClusterMsg::TakeOver => self.open(true),
             ClusterMsg::Restart => self.boot(),
             ClusterMsg::Reload => vec![Effect::StopWorker, Effect::Reload],
-            ClusterMsg::PlainAddress => {
+            ClusterMsg::OpenPlainUrl => {
                 let setup = &self.setup;
-                vec![Effect::Go(setup.url(&setup.named, usual()))]
+                vec![Effect::Navigate(
+                    setup.url(&setup.named, default_settings()),
+                )]
             }
             ClusterMsg::Choose(cluster) => {
                 if let Some((_, chosen)) = &mut self.storage {
@@ -115,14 +117,14 @@ impl State {
         }
     }
 
-    fn save(&mut self, asked: Purpose, query: Query) -> Vec<Effect> {
+    fn save(&mut self, purpose: Purpose, query: Query) -> Vec<Effect> {
         self.overlay = None;
-        let ask = self.ask(asked);
+        let id = self.new_request(purpose);
         // The live cluster's recording already includes the past moment being shown.
         let is_live = query == Query::Recording && !self.shows_recording();
         vec![match is_live {
-            true => Effect::send(ToConductor::Query { ask, query }),
-            false => self.query(ask, query),
+            true => Effect::send(ToConductor::Query { id, query }),
+            false => self.query(id, query),
         }]
     }
 
@@ -134,14 +136,14 @@ impl State {
     pub fn form_settings(&self) -> Result<Settings, SettingError> {
         let mut settings = self.settings();
         for (name, text) in &self.forms.settings.touched {
-            setup::put(&mut settings, name, text)?;
+            setup::set_setting(&mut settings, name, text)?;
         }
         let is_new = self.overlay == Some(Overlay::NewCluster);
         // In a cluster with fixed members, a store without a replica would never get one.
-        let is_other = settings.preset != self.settings().preset;
-        let is_everywhere = is_other || settings.dialect().fixed_membership;
-        if is_new && is_everywhere && !self.forms.settings.names(setup::REPLICAS) {
-            settings.replicas = setup::usual().replicas;
+        let is_other_preset = settings.preset != self.settings().preset;
+        let is_everywhere = is_other_preset || settings.dialect().fixed_membership;
+        if is_new && is_everywhere && !self.forms.settings.is_edited(setup::REPLICAS) {
+            settings.replicas = setup::default_settings().replicas;
         }
         settings.validate()
     }
@@ -171,10 +173,10 @@ impl State {
     /// The setting that prevents the shown region from electing a leader, if any. Lessons and
     /// scenes do this deliberately, so they get no warning until the reader intervenes.
     #[must_use]
-    pub fn leaderless(&self) -> Option<ElectionWarning> {
+    pub fn election_warning(&self) -> Option<ElectionWarning> {
         let is_scene = self.past.is_some() || self.host.part.is_some();
-        let is_meant = self.phase != Phase::Open || self.shows_lesson() || is_scene;
-        let frame = self.frame.as_ref().filter(|_| !is_meant)?;
+        let is_intended = self.phase != Phase::Open || self.shows_lesson() || is_scene;
+        let frame = self.frame.as_ref().filter(|_| !is_intended)?;
         frame
             .settings
             .election_warning()
@@ -194,7 +196,7 @@ impl State {
                 name: name.to_owned(),
                 value,
             };
-            effects.extend(self.order(action, Purpose::Setting(name)));
+            effects.extend(self.send_action(action, Purpose::Setting(name)));
         }
         effects
     }
@@ -226,11 +228,11 @@ impl State {
                 }
             }
             Some(name) => {
-                let mut address = self.setup.url(&name, settings);
+                let mut url = self.setup.url(&name, settings);
                 if !self.forms.new_name.is_empty() {
-                    address.push_str("&new=1");
+                    url.push_str("&new=1");
                 }
-                vec![Effect::Go(address)]
+                vec![Effect::Navigate(url)]
             }
             None => Vec::new(),
         }
@@ -239,13 +241,14 @@ impl State {
     /// Wipes every disk and restarts the cluster with `settings`.
     pub(crate) fn reset_with(&mut self, settings: Settings) -> Vec<Effect> {
         self.overlay = None;
-        self.inspector.forget();
+        self.inspector.clear();
         self.reset_run_state();
         self.selected = None;
         self.ring = Ring::default();
         self.resumed = false;
         self.setup.settings = settings;
-        let names_some = !self.setup.asked.is_empty() || std::mem::take(&mut self.setup.is_new);
+        let url_has_settings =
+            !self.setup.url_settings.is_empty() || std::mem::take(&mut self.setup.is_new);
         self.host.is_ready = false;
         self.queries
             .retain(|_, purpose| *purpose != Purpose::Exercise);
@@ -253,13 +256,13 @@ impl State {
             // This worker would replay the saved run again.
             return self.boot();
         }
-        let is_paused = self.begins_paused();
-        let renew = Effect::send(ToConductor::Renew {
+        let is_paused = self.starts_paused();
+        let reset = Effect::send(ToConductor::Reset {
             settings,
             is_paused,
         });
-        let address = names_some.then(|| self.update_url()).flatten();
-        std::iter::once(renew).chain(address).collect()
+        let url_update = url_has_settings.then(|| self.update_url()).flatten();
+        std::iter::once(reset).chain(url_update).collect()
     }
 
     /// Keeps the cluster's settings and updates the URL to match.
@@ -270,9 +273,9 @@ impl State {
     }
 
     /// Updates a setting in the URL after the user changed it.
-    pub(crate) fn remember_setting(&mut self, name: &str, value: u64) -> Option<Effect> {
-        let named = self.setup.asked.contains(&name);
-        let spec = SettingSpec::named(name).ok().filter(|_| named)?;
+    pub(crate) fn update_url_setting(&mut self, name: &str, value: u64) -> Option<Effect> {
+        let named = self.setup.url_settings.contains(&name);
+        let spec = SettingSpec::by_name(name).ok().filter(|_| named)?;
         spec.set(&mut self.setup.settings, value).ok()?;
         self.update_url()
     }
@@ -295,12 +298,14 @@ impl State {
                 self.files.chapter + 1
             ),
         };
-        (!setup.embed).then(|| Effect::Address(url()))
+        (!setup.embed).then(|| Effect::ReplaceUrl(url()))
     }
 
     /// Opens another cluster with the URL's settings and keeps this one.
-    pub(crate) fn open_beside(&self) -> Vec<Effect> {
-        let cluster = self.setup.beside();
-        vec![Effect::Go(self.setup.url(&cluster, self.setup.settings))]
+    pub(crate) fn open_alternate(&self) -> Vec<Effect> {
+        let cluster = self.setup.alternate_name();
+        vec![Effect::Navigate(
+            self.setup.url(&cluster, self.setup.settings),
+        )]
     }
 }

@@ -3,13 +3,13 @@
 use std::rc::Rc;
 
 use protocol::{
-    Answer, AskId, BUILD, ClusterName, DiskKind, FromConductor, Notice, OtherRun, QueryError,
+    Answer, BUILD, ClusterName, DiskKind, FromConductor, Notice, OtherRun, QueryError, RequestId,
     ToConductor,
 };
 use types::{
-    action::{Acted, Action, Misuse},
+    action::{Action, ActionOutcome, Misuse},
     export,
-    frame::{Frame, Life, StoreFrame},
+    frame::{Frame, ProcessStatus, StoreFrame},
     scheduler::OperatorRequest,
     time::US_PER_MS,
     verdict::HistoryVerdict,
@@ -26,19 +26,19 @@ use crate::state::{
 };
 
 /// How long a store must be late before the page shows it, in real milliseconds.
-const LATE_MS: f64 = 1_000.0;
+const LATE_THRESHOLD_MS: f64 = 1_000.0;
 /// Maximum number of open notices.
 const MAX_NOTICES: usize = 4;
 
 impl State {
     /// The effects of a page that has just loaded.
-    pub fn first(&mut self) -> Vec<Effect> {
+    pub fn initial_effects(&mut self) -> Vec<Effect> {
         match self.phase {
             // The worker may have started before the URL was parsed.
             Phase::BadUrl => vec![Effect::StopWorker],
             _ if self.overlay == Some(Overlay::Finder) => {
-                let asked = self.ask_finder();
-                std::iter::once(Effect::StartWorker).chain(asked).collect()
+                let query = self.query_finder();
+                std::iter::once(Effect::StartWorker).chain(query).collect()
             }
             _ if self.setup.own_raft => vec![Effect::StartWorker, self.first_lab_request()],
             _ => vec![Effect::StartWorker],
@@ -54,7 +54,7 @@ impl State {
             // The place is restored on a frame of the new worker.
             self.frame = None;
         }
-        self.inspector.forget();
+        self.inspector.clear();
         vec![Effect::StartWorker]
     }
 
@@ -80,13 +80,13 @@ impl State {
     }
 
     pub(crate) fn on_message(&mut self, message: FromConductor, real_ms: f64) -> Vec<Effect> {
-        let answer = self.answer_host(&message);
-        let mut effects = self.take_message(message, real_ms);
+        let answer = self.respond_to_host(&message);
+        let mut effects = self.handle_message(message, real_ms);
         effects.extend(answer);
         effects
     }
 
-    fn take_message(&mut self, message: FromConductor, real_ms: f64) -> Vec<Effect> {
+    fn handle_message(&mut self, message: FromConductor, real_ms: f64) -> Vec<Effect> {
         match message {
             FromConductor::Hello { build } if build == BUILD => {
                 // Take over only once, so that another tab can take the cluster back.
@@ -101,9 +101,9 @@ impl State {
                 cluster,
                 disks,
                 resumed,
-            } => self.opened(cluster, disks, resumed),
-            FromConductor::StorageFull(used) => {
-                self.storage = used.map(|used| (used, None));
+            } => self.on_opened(cluster, disks, resumed),
+            FromConductor::StorageFull(usage) => {
+                self.storage = usage.map(|usage| (usage, None));
                 Vec::new()
             }
             FromConductor::OpenElsewhere => match self.setup.next_slot() {
@@ -117,13 +117,13 @@ impl State {
                 self.phase = Phase::TakenOver;
                 vec![Effect::StopWorker]
             }
-            FromConductor::Frame(frame) => self.framed(*frame, real_ms),
-            FromConductor::Acted { ask, result } => {
-                self.acted(ask, result);
+            FromConductor::Frame(frame) => self.on_frame(*frame, real_ms),
+            FromConductor::Acted { id, result } => {
+                self.on_action_result(id, result);
                 Vec::new()
             }
-            FromConductor::Answer { ask, result } => self.answered(ask, result),
-            FromConductor::Replay { ask, result } => self.replayed(ask, result, real_ms),
+            FromConductor::Answer { id, result } => self.on_query_result(id, result),
+            FromConductor::Replay { id, result } => self.on_replay_result(id, result, real_ms),
             FromConductor::ReplayAt(now) => {
                 self.job_at = self.job().map(|_| now);
                 Vec::new()
@@ -135,7 +135,7 @@ impl State {
             }
             FromConductor::Fatal { message } => self.on_worker_exit(message),
             FromConductor::Scripted(result) if self.setup.lesson.is_none() => {
-                self.begin_after(result)
+                self.on_script_finished(result)
             }
             // The lesson worker handles this.
             FromConductor::Scripted(_) => Vec::new(),
@@ -150,34 +150,34 @@ impl State {
         }
     }
 
-    fn opened(&mut self, cluster: ClusterName, disks: DiskKind, resumed: bool) -> Vec<Effect> {
+    fn on_opened(&mut self, cluster: ClusterName, disks: DiskKind, resumed: bool) -> Vec<Effect> {
         self.phase = Phase::Open;
         self.disks = Some(disks);
         self.storage = None;
         self.resumed = resumed;
         self.reset_run_state();
         let mut effects = match self.setup.lesson {
-            Some(_) if self.setup.test.is_none() => self.begin_lesson(),
-            _ => self.begin_embed(),
+            Some(_) if self.setup.test.is_none() => self.start_lesson(),
+            _ => self.start_embed(),
         };
         if self.setup.test.is_some() {
             effects.extend(self.fetch_tests());
         }
-        effects.extend(self.name_cluster(cluster));
+        effects.extend(self.set_cluster_name(cluster));
         effects
     }
 
     /// Writes the name that the conductor chose for a new cluster to the URL, so that a reload
     /// opens the same cluster.
-    fn name_cluster(&mut self, cluster: ClusterName) -> Option<Effect> {
+    fn set_cluster_name(&mut self, cluster: ClusterName) -> Option<Effect> {
         let is_chosen = self.setup.cluster != cluster;
         if is_chosen {
             self.setup.named = cluster.clone();
             self.setup.cluster = cluster;
         }
-        let is_made = self.setup.is_new && !self.resumed;
-        self.setup.is_new &= !is_made;
-        (is_chosen || is_made).then(|| self.update_url())?
+        let is_created = self.setup.is_new && !self.resumed;
+        self.setup.is_new &= !is_created;
+        (is_chosen || is_created).then(|| self.update_url())?
     }
 
     /// Clears the state of the previous run.
@@ -195,8 +195,8 @@ impl State {
 
     pub(crate) fn open(&mut self, take_over: bool) -> Vec<Effect> {
         self.phase = Phase::Opening;
-        self.wait_for_run();
-        if let Some(fetch) = self.missing_file() {
+        self.mark_run_loading();
+        if let Some(fetch) = self.fetch_required_file() {
             return vec![fetch];
         }
         let recording = match &self.setup.run {
@@ -211,15 +211,15 @@ impl State {
             cluster: self.setup.cluster.clone(),
             settings: self.setup.settings,
             take_over,
-            is_paused: self.begins_paused(),
+            is_paused: self.starts_paused(),
             recording,
         })]
     }
 
     /// Drops references to removed stores, and selects the leader if no store is selected.
-    fn follow_stores(&mut self) {
+    fn sync_stores(&mut self) {
         let stores = self.stores();
-        self.ring.take(&stores);
+        self.ring.sync(&stores);
         let tool = &mut self.partition;
         for chosen in [&mut tool.far_side, &mut tool.voters] {
             chosen.retain(|store| stores.contains(store));
@@ -229,7 +229,7 @@ impl State {
             .take_if(|store| !stores.contains(store))
             .is_some()
         {
-            self.inspector.forget();
+            self.inspector.clear();
         }
         self.client.via.take_if(|store| !stores.contains(store));
         if self.selected.is_none() {
@@ -237,17 +237,17 @@ impl State {
         }
     }
 
-    fn framed(&mut self, frame: Frame, real_ms: f64) -> Vec<Effect> {
-        let Some(frame) = self.keep_own(frame) else {
+    fn on_frame(&mut self, frame: Frame, real_ms: f64) -> Vec<Effect> {
+        let Some(frame) = self.stash_live_frame(frame) else {
             return Vec::new();
         };
         self.drop_applied();
-        self.note_lateness(&frame, real_ms);
-        self.watch_pace(&frame, real_ms);
-        let other_run = self
+        self.track_late_stores(&frame, real_ms);
+        self.monitor_speed(&frame, real_ms);
+        let is_other_run = self
             .live_frame()
             .is_some_and(|last| last.event.segment != frame.event.segment || last.now > frame.now);
-        if other_run {
+        if is_other_run {
             self.past = None;
             self.reset_run_state();
         }
@@ -263,12 +263,12 @@ impl State {
             self.host.part = Some(ScenePart::After);
         }
         self.check_region(&frame);
-        self.note_planned_crashes(&frame);
+        self.notify_planned_crashes(&frame);
         self.report_admin_results(&frame);
-        self.feed.take(&frame);
-        self.timeline.take(&frame);
-        self.stalls.take(&frame);
-        self.timeline.mark(&self.feed);
+        self.feed.record(&frame);
+        self.timeline.record(&frame);
+        self.stalls.record(&frame);
+        self.timeline.add_marks(&self.feed);
         self.forms.settings.drop_unchanged(frame.settings);
         if let Some(past) = &mut self.past {
             past.live = Rc::new(frame);
@@ -280,27 +280,27 @@ impl State {
         }
         if self
             .selected_message()
-            .is_some_and(|picked| self.message(picked).is_none())
+            .is_some_and(|key| self.message(key).is_none())
         {
             self.overlay = None;
         }
         self.clear_wait_notices();
-        self.follow_stores();
+        self.sync_stores();
         let mut effects = Vec::from_iter(self.report_ready());
-        let is_film = !self.setup.is_continued();
-        if let Some(run) = self.setup.run.take_if(|_| is_film) {
+        let is_playback = !self.setup.is_continued();
+        if let Some(run) = self.setup.run.take_if(|_| is_playback) {
             effects.extend(self.open_run(run));
             return effects;
         }
-        let recording = self.setup.options.recording.take_if(|_| is_film);
+        let recording = self.setup.options.recording.take_if(|_| is_playback);
         effects.extend(self.pause_for_lab());
-        effects.extend(self.begin_test());
+        effects.extend(self.start_url_test());
         effects.extend(self.fetch_named_file());
-        if let Some(address) = recording {
-            self.ask(Purpose::Film);
-            effects.push(Effect::FetchRecording(address));
+        if let Some(url) = recording {
+            self.new_request(Purpose::OpenRun);
+            effects.push(Effect::FetchRecording(url));
         }
-        effects.extend(self.lose_last_message(real_ms));
+        effects.extend(self.drop_last_message(real_ms));
         effects.extend(self.show_waiting_bug(real_ms));
         effects.extend(self.inspect(real_ms));
         effects.extend(self.stop_at_headline());
@@ -308,7 +308,7 @@ impl State {
         effects
     }
 
-    fn note_planned_crashes(&mut self, frame: &Frame) {
+    fn notify_planned_crashes(&mut self, frame: &Frame) {
         for fact in &frame.facts {
             if let FactBody::Crashed(moment) = fact.fact.body {
                 self.notify(PageNotice::Crashed(fact.store, moment));
@@ -318,56 +318,63 @@ impl State {
 
     /// Tracks late stores. On a busy machine any store can be briefly late, so the stage shows it
     /// only if it persists, and the feed only if it lasts long enough to trigger an election.
-    fn note_lateness(&mut self, frame: &Frame, real_ms: f64) {
+    fn track_late_stores(&mut self, frame: &Frame, real_ms: f64) {
         let (now, settings) = (frame.now, frame.settings);
         let timeout = settings.election_ticks * settings.tick_ms * US_PER_MS;
-        let is_late = |store: &&StoreFrame| store.life == Life::Late;
+        let is_late = |store: &&StoreFrame| store.life == ProcessStatus::Late;
         let late = || frame.stores.iter().filter(is_late).map(|store| store.id);
         for store in late() {
             self.late_stores.entry(store).or_insert(Lateness {
                 since: now,
                 since_real_ms: real_ms,
                 is_shown: false,
-                is_told: false,
+                is_reported: false,
             });
         }
         for (store, late) in self.late_stores.iter_mut() {
-            if !late.is_told && now.since(late.since) >= timeout {
-                late.is_told = true;
-                self.feed.was_late(late.since, *store);
+            if !late.is_reported && now.since(late.since) >= timeout {
+                late.is_reported = true;
+                self.feed.record_late(late.since, *store);
             }
-            late.is_shown = real_ms - late.since_real_ms >= LATE_MS;
+            late.is_shown = real_ms - late.since_real_ms >= LATE_THRESHOLD_MS;
         }
         self.late_stores
             .retain(|store, _| late().any(|late| late == *store));
     }
 
-    fn acted(&mut self, ask: AskId, result: Result<Acted, Misuse>) {
-        let asked = self.queries.remove(&ask);
-        self.acknowledge(ask, result.is_ok());
+    fn on_action_result(&mut self, id: RequestId, result: Result<ActionOutcome, Misuse>) {
+        let purpose = self.queries.remove(&id);
+        self.acknowledge(id, result.is_ok());
         self.reload.request = None;
-        match (asked, result) {
+        match (purpose, result) {
             (Some(Purpose::Submit), Err(misuse)) => self.client.error = Some(misuse),
             (Some(Purpose::Setting(name)), Err(misuse)) => {
-                self.forms.settings.drop(name);
+                self.forms.settings.discard(name);
                 self.notify(PageNotice::Misuse(misuse));
             }
             (_, Err(misuse)) => self.notify(PageNotice::Misuse(misuse)),
-            (_, Ok(Acted::Done | Acted::Submitted(_) | Acted::ReturnsAs(_))) => {}
+            (
+                _,
+                Ok(
+                    ActionOutcome::Done
+                    | ActionOutcome::Submitted(_)
+                    | ActionOutcome::StoreAssigned(_),
+                ),
+            ) => {}
         }
     }
 
-    pub(crate) fn answered(
+    pub(crate) fn on_query_result(
         &mut self,
-        ask: AskId,
+        id: RequestId,
         result: Result<Answer, QueryError>,
     ) -> Vec<Effect> {
         let cluster = self.setup.cluster.as_str();
-        let file = |ending: &str, bytes| Effect::Save {
-            name: format!("{cluster}.{ending}"),
+        let file = |extension: &str, bytes| Effect::Save {
+            name: format!("{cluster}.{extension}"),
             bytes,
         };
-        match (self.queries.remove(&ask), result) {
+        match (self.queries.remove(&id), result) {
             (Some(Purpose::Recording), Ok(Answer::Recording(bytes))) => {
                 vec![file("raftrec", bytes)]
             }
@@ -379,11 +386,18 @@ impl State {
                 Vec::new()
             }
             (_, result) => {
-                let runs = |store| matches!(self.process_state(store), Some(Life::Up | Life::Late));
-                let is_hiccup =
-                    matches!(&result, Err(QueryError::Silent { store }) if runs(*store));
-                let is_down = result.is_err() && !is_hiccup;
-                if self.inspector.answer(ask, result, is_hiccup) && is_down && self.past.is_some() {
+                let is_running = |store| {
+                    matches!(
+                        self.process_state(store),
+                        Some(ProcessStatus::Up | ProcessStatus::Late)
+                    )
+                };
+                let is_transient = matches!(&result, Err(QueryError::Unresponsive { store }) if is_running(*store));
+                let is_down = result.is_err() && !is_transient;
+                if self.inspector.on_response(id, result, is_transient)
+                    && is_down
+                    && self.past.is_some()
+                {
                     // The last answer may be from a later moment than the shown one.
                     self.inspector.view = None;
                 }
@@ -393,16 +407,16 @@ impl State {
     }
 
     /// Allocates a query id and records its purpose.
-    pub(crate) fn ask(&mut self, asked: Purpose) -> AskId {
-        let ask = self.next_ask;
+    pub(crate) fn new_request(&mut self, purpose: Purpose) -> RequestId {
+        let id = self.next_request_id;
         // Test hooks use the upper half of the id range.
-        self.next_ask = (ask + 1) & 0x7fff_ffff;
-        self.queries.insert(ask, asked);
-        ask
+        self.next_request_id = (id + 1) & 0x7fff_ffff;
+        self.queries.insert(id, purpose);
+        id
     }
 
     pub(crate) fn notify(&mut self, what: PageNotice) {
-        if self.notices.iter().any(|told| told.what == what) {
+        if self.notices.iter().any(|notice| notice.what == what) {
             return;
         }
         let number = self.next_notice;
@@ -419,18 +433,20 @@ impl State {
             // The timeline shows the workload's graphs.
             self.dock.panel = Panel::Timeline;
         }
-        self.order(action, Purpose::Act)
+        self.send_action(action, Purpose::Act)
     }
 
     /// Sends an action to the cluster. Open dialogs and menus stay open.
-    pub(crate) fn order(&mut self, action: Action, asked: Purpose) -> Vec<Effect> {
+    pub(crate) fn send_action(&mut self, action: Action, purpose: Purpose) -> Vec<Effect> {
         if self.phase != Phase::Open || self.awaits_scene() {
             return Vec::new();
         }
         if !self.allows(&action) {
             self.notify(PageNotice::NotAllowed);
-            return match asked {
-                Purpose::HostAct(host) => vec![Effect::TellRefusal(host, PageNotice::NotAllowed)],
+            return match purpose {
+                Purpose::HostAct(host) => {
+                    vec![Effect::RejectHostRequest(host, PageNotice::NotAllowed)]
+                }
                 _ => Vec::new(),
             };
         }
@@ -439,7 +455,7 @@ impl State {
             self.notify(PageNotice::InThePast);
             return Vec::new();
         }
-        let turned = match is_for_own_servers {
+        let effects = match is_for_own_servers {
             true => Vec::new(),
             false if self.shows_moment_before_reload() => self.go_live(),
             false => self.cancel_view_jobs(),
@@ -448,29 +464,29 @@ impl State {
         self.host.part = None;
         if let Some(now) = self.frame.as_ref().map(|frame| frame.now) {
             let blocked = self.blocked().to_vec();
-            self.feed.action(now, &action, &blocked);
-            self.timeline.mark(&self.feed);
+            self.feed.record_action(now, &action, &blocked);
+            self.timeline.add_marks(&self.feed);
         }
-        let heeded = match &action {
-            Action::Set { name, value } => self.remember_setting(name, *value),
+        let url_update = match &action {
+            Action::Set { name, value } => self.update_url_setting(name, *value),
             Action::Operator { request } => {
-                self.note_draining(request);
-                if let Err(why) = self.scheduler_acts() {
-                    self.notify(PageNotice::Waits(why));
+                self.track_draining(request);
+                if let Err(reason) = self.ensure_scheduler_can_act() {
+                    self.notify(PageNotice::Waits(reason));
                 }
                 None
             }
             _ => None,
         };
-        let ask = self.ask(asked);
-        self.add_pending(ask, &action);
-        let order = Effect::send(ToConductor::Act { ask, action });
-        let order = std::iter::once(order).chain(heeded);
-        turned.into_iter().chain(order).collect()
+        let id = self.new_request(purpose);
+        self.add_pending(id, &action);
+        let send = Effect::send(ToConductor::Act { id, action });
+        let send = std::iter::once(send).chain(url_update);
+        effects.into_iter().chain(send).collect()
     }
 
     /// Tracks which stores the scheduler is draining, because frames do not report it.
-    fn note_draining(&mut self, request: &OperatorRequest) {
+    fn track_draining(&mut self, request: &OperatorRequest) {
         match request {
             OperatorRequest::TakeOffline { store } => drop(self.draining.insert(*store)),
             OperatorRequest::BringOnline { store } => drop(self.draining.remove(store)),

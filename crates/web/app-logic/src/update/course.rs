@@ -25,19 +25,19 @@ pub struct PlayTest {
 impl State {
     /// Requests the course tests, once.
     pub(super) fn fetch_tests(&mut self) -> Option<Effect> {
-        let is_asked = std::mem::replace(&mut self.course.is_asked, true);
-        (!is_asked).then_some(Effect::FetchTests)
+        let is_requested = std::mem::replace(&mut self.course.is_requested, true);
+        (!is_requested).then_some(Effect::FetchTests)
     }
 
-    pub(super) fn take_tests(&mut self, tests: Vec<CourseTest>) -> Vec<Effect> {
+    pub(super) fn on_tests_loaded(&mut self, tests: Vec<CourseTest>) -> Vec<Effect> {
         self.course.all.extend(tests);
         self.course.files += 1;
-        self.begin_test()
+        self.start_url_test()
     }
 
     /// Plays the test named in the URL once the cluster and the test list are available. An unknown
     /// name opens the search with similar tests.
-    pub(super) fn begin_test(&mut self) -> Vec<Effect> {
+    pub(super) fn start_url_test(&mut self) -> Vec<Effect> {
         let Some(name) = self.setup.test.clone().filter(|_| self.frame.is_some()) else {
             return Vec::new();
         };
@@ -97,7 +97,7 @@ mod tests {
         update::{Event, Msg, PastMsg, SearchMsg},
     };
 
-    fn test(name: &str) -> CourseTest {
+    fn course_test(name: &str) -> CourseTest {
         let text = || Text {
             en: String::new(),
             zh: String::new(),
@@ -113,24 +113,24 @@ mod tests {
         }
     }
 
-    fn page(address: Option<&str>) -> State {
-        let pairs = address.map(|name| ("test".to_owned(), name.to_owned()));
+    fn page_with_test(url_test: Option<&str>) -> State {
+        let pairs = url_test.map(|name| ("test".to_owned(), name.to_owned()));
         let mut state = State::new(Setup::from_pairs(pairs), Theme::Auto, Lang::En);
         state.phase = Phase::Open;
         state
     }
 
-    fn framed(state: &mut State) -> Vec<Effect> {
+    fn receive_frame(state: &mut State) -> Vec<Effect> {
         let frame = FromConductor::Frame(Box::new(frame(9_000)));
         state.update(Event::Conductor(Box::new(frame)), 0.0)
     }
 
-    fn arrived(state: &mut State, names: &[&str]) -> Vec<Effect> {
-        let tests = names.iter().map(|name| test(name)).collect();
+    fn receive_tests(state: &mut State, names: &[&str]) -> Vec<Effect> {
+        let tests = names.iter().map(|name| course_test(name)).collect();
         state.update(Event::Lesson(FromLesson::Tests(tests)), 0.0)
     }
 
-    fn played(effects: &[Effect]) -> Option<&str> {
+    fn played_test(effects: &[Effect]) -> Option<&str> {
         effects.iter().find_map(|effect| match effect {
             Effect::Send(message) => match &**message {
                 ToConductor::Watch {
@@ -145,54 +145,57 @@ mod tests {
 
     #[test]
     fn tests_are_fetched_if_url_names_one() {
-        for address in [Some("TestBasic2B"), None] {
-            let mut state = page(address);
+        for url_test in [Some("TestBasic2B"), None] {
+            let mut state = page_with_test(url_test);
             let opened = FromConductor::Opened {
                 cluster: state.setup.cluster.clone(),
                 resumed: false,
                 disks: DiskKind::IndexedDb,
             };
             let effects = state.update(Event::Conductor(Box::new(opened)), 0.0);
-            assert_eq!(effects.contains(&Effect::FetchTests), address.is_some());
+            assert_eq!(effects.contains(&Effect::FetchTests), url_test.is_some());
         }
     }
 
     #[test]
     fn url_test_plays_regardless_of_load_order() {
-        let mut state = page(Some("TestBasic2B"));
-        assert_eq!(played(&framed(&mut state)), None);
-        let effects = arrived(&mut state, &["TestUnreliable2B", "TestBasic2B"]);
-        assert_eq!(played(&effects), Some("TestBasic2B"));
+        let mut state = page_with_test(Some("TestBasic2B"));
+        assert_eq!(played_test(&receive_frame(&mut state)), None);
+        let effects = receive_tests(&mut state, &["TestUnreliable2B", "TestBasic2B"]);
+        assert_eq!(played_test(&effects), Some("TestBasic2B"));
         let shown = state.shown_test().map(|(_, test)| test.name.as_str());
         assert_eq!(shown, Some("TestBasic2B"));
 
         // Other years of the course use a different lab number for the same test.
-        let mut state = page(Some("TestBasic3B"));
-        assert_eq!(played(&arrived(&mut state, &["TestBasic2B"])), None);
-        assert_eq!(played(&framed(&mut state)), Some("TestBasic2B"));
-        assert_eq!(played(&framed(&mut state)), None, "only once");
+        let mut state = page_with_test(Some("TestBasic3B"));
+        assert_eq!(
+            played_test(&receive_tests(&mut state, &["TestBasic2B"])),
+            None
+        );
+        assert_eq!(played_test(&receive_frame(&mut state)), Some("TestBasic2B"));
+        assert_eq!(played_test(&receive_frame(&mut state)), None, "only once");
     }
 
     /// A replay result for a test that failed in its second step.
-    fn failed(ask: protocol::AskId) -> Event {
-        let begins = vec![VirtualTime::new(1_000), VirtualTime::new(500_000)];
-        let film = vec![frame(1_000), frame(901_000)];
+    fn failure_event(id: protocol::RequestId) -> Event {
+        let step_starts = vec![VirtualTime::new(1_000), VirtualTime::new(500_000)];
+        let frames = vec![frame(1_000), frame(901_000)];
         let result = ReplayResult {
             test: Some(Box::new(CourseRun {
-                begins,
+                step_starts,
                 failure: Some("request timeout".to_owned()),
             })),
-            film,
+            frames,
             ..ReplayResult::default()
         };
         let result = Ok(result);
-        Event::Conductor(Box::new(FromConductor::Replay { ask, result }))
+        Event::Conductor(Box::new(FromConductor::Replay { id, result }))
     }
 
-    fn asked(effects: &[Effect]) -> Option<protocol::AskId> {
+    fn watch_request_id(effects: &[Effect]) -> Option<protocol::RequestId> {
         effects.iter().find_map(|effect| match effect {
             Effect::Send(message) => match **message {
-                ToConductor::Watch { ask, .. } => Some(ask),
+                ToConductor::Watch { id, .. } => Some(id),
                 _ => None,
             },
             _ => None,
@@ -201,50 +204,52 @@ mod tests {
 
     #[test]
     fn failing_test_plays_from_failing_step() {
-        let mut state = page(Some("TestBasic2B"));
-        framed(&mut state);
-        let ask = asked(&arrived(&mut state, &["TestBasic2B"])).expect("it is carried out");
-        state.update(failed(ask), 0.0);
+        let mut state = page_with_test(Some("TestBasic2B"));
+        receive_frame(&mut state);
+        let id = watch_request_id(&receive_tests(&mut state, &["TestBasic2B"]))
+            .expect("test should start");
+        state.update(failure_event(id), 0.0);
         let next = state.past.as_ref().and_then(|past| past.next);
         assert_eq!(next, Some(Goal::Time(VirtualTime::new(500_000))));
-        assert!(state.plays_past());
-        let (open, _) = state.shown_test().expect("the panel stays");
+        assert!(state.is_playing_recording());
+        let (open, _) = state.shown_test().expect("test should stay open");
         let failures = [open.failure_at(0), open.failure_at(1)];
         assert_eq!(failures, [None, Some("request timeout")]);
     }
 
     #[test]
     fn test_left_while_loading_is_not_shown() {
-        let mut state = page(Some("TestBasic2B"));
-        framed(&mut state);
-        let ask = asked(&arrived(&mut state, &["TestBasic2B"])).expect("it is carried out");
+        let mut state = page_with_test(Some("TestBasic2B"));
+        receive_frame(&mut state);
+        let id = watch_request_id(&receive_tests(&mut state, &["TestBasic2B"]))
+            .expect("test should start");
         state.update(Event::Msg(Msg::Past(PastMsg::GoLive)), 0.0);
         assert!(state.shown_test().is_none());
-        state.update(failed(ask), 0.0);
+        state.update(failure_event(id), 0.0);
         assert!(state.past.is_none());
     }
 
     #[test]
     fn unknown_url_test_opens_search_after_loading() {
-        let mut state = page(Some("TestBasic"));
-        framed(&mut state);
-        arrived(&mut state, &["TestBasic2B"]);
+        let mut state = page_with_test(Some("TestBasic"));
+        receive_frame(&mut state);
+        receive_tests(&mut state, &["TestBasic2B"]);
         assert_eq!(state.overlay, None);
-        arrived(&mut state, &["TestBasic3A"]);
+        receive_tests(&mut state, &["TestBasic3A"]);
         assert_eq!(state.overlay, Some(Overlay::Search));
         assert_eq!(state.forms.search.text, "TestBasic");
     }
 
     #[test]
     fn search_fetches_tests_once() {
-        let mut state = page(None);
-        let mut typed = |text: &str| {
+        let mut state = page_with_test(None);
+        let mut type_text = |text: &str| {
             let msg = Msg::Search(SearchMsg::Type(text.to_owned()));
             let effects = state.update(Event::Msg(msg), 0.0);
             effects.contains(&Effect::FetchTests)
         };
         assert_eq!(
-            [typed("T"), typed("Te"), typed("Tes")],
+            [type_text("T"), type_text("Te"), type_text("Tes")],
             [false, true, false]
         );
     }

@@ -25,7 +25,7 @@ impl State {
         match msg {
             DockMsg::Panel(panel) => {
                 self.dock.panel = panel;
-                self.lessons.has_news &= panel != Panel::Lesson;
+                self.lessons.has_unseen_step &= panel != Panel::Lesson;
                 self.dock.folded = Some(false);
                 if self.window.small {
                     // An open verdict covers the panels.

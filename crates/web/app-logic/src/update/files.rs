@@ -11,19 +11,19 @@ use crate::state::{
 };
 
 impl State {
-    pub(super) fn fetch_file(&mut self, address: String) -> Effect {
+    pub(super) fn fetch_file(&mut self, url: String) -> Effect {
         self.files.awaited += 1;
-        Effect::FetchFile(address)
+        Effect::FetchFile(url)
     }
 
     /// Fetches the scenario or playlist named in the URL, once.
     pub(super) fn fetch_named_file(&mut self) -> Option<Effect> {
-        if self.setup.is_scenario_live() || std::mem::replace(&mut self.files.has_asked, true) {
+        if self.setup.is_scenario_live() || std::mem::replace(&mut self.files.is_requested, true) {
             return None;
         }
         let options = &self.setup.options;
-        let address = options.playlist.as_ref().or(options.file.as_ref())?;
-        Some(self.fetch_file(address.clone()))
+        let url = options.playlist.as_ref().or(options.file.as_ref())?;
+        Some(self.fetch_file(url.clone()))
     }
 
     /// Opens a file that the user dropped or chose.
@@ -35,8 +35,11 @@ impl State {
         }
         (self.files.awaited, self.files.chapters) = (1, Vec::new());
         self.overlay = None;
-        let (address, text) = (None, Some(text));
-        vec![Effect::Lesson(Box::new(ToLesson::Read { address, text }))]
+        let (url, text) = (None, Some(text));
+        vec![Effect::Lesson(Box::new(ToLesson::Read {
+            address: url,
+            text,
+        }))]
     }
 
     /// Whether the cluster is waiting for its scenario file before opening.
@@ -44,7 +47,7 @@ impl State {
         self.phase == Phase::Opening && self.setup.is_scenario_live()
     }
 
-    pub(super) fn take_file(&mut self, file: ScenarioFile) -> Vec<Effect> {
+    pub(super) fn on_file_loaded(&mut self, file: ScenarioFile) -> Vec<Effect> {
         let Some(awaited) = self.files.awaited.checked_sub(1) else {
             // Another file in the playlist was rejected.
             return Vec::new();
@@ -52,10 +55,10 @@ impl State {
         self.files.awaited = awaited;
         let file = Rc::new(file);
         if self.waits_for_file() {
-            return self.begin_with(file);
+            return self.start_with_file(file);
         }
         if !self.files.chapters.is_empty() {
-            return self.take_chapter(&file);
+            return self.on_chapter_loaded(&file);
         }
         let is_goal_named = file.address.is_some() && self.setup.options.goal.is_some();
         if file.scene.is_some() && file.goal.is_none() && !is_goal_named {
@@ -63,18 +66,18 @@ impl State {
         }
         // Lessons and exercises have clusters of their own.
         let named = file.address.as_deref().unwrap_or(OWN_FILE);
-        let address = match file.scene {
+        let url = match file.scene {
             Some(_) => self.setup.without_exercise().exercise_url(named),
             None => self.setup.lesson_url(Some(named)),
         };
         match file.address {
-            Some(_) => vec![Effect::GoInstead(address)],
-            None => vec![Effect::KeepFile(file.text.clone()), Effect::Go(address)],
+            Some(_) => vec![Effect::Redirect(url)],
+            None => vec![Effect::StoreFile(file.text.clone()), Effect::Navigate(url)],
         }
     }
 
     /// Opens the cluster of an embed or an exercise. URL parameters override the file.
-    fn begin_with(&mut self, file: Rc<ScenarioFile>) -> Vec<Effect> {
+    fn start_with_file(&mut self, file: Rc<ScenarioFile>) -> Vec<Effect> {
         let options = &mut self.setup.options;
         options.goal = options.goal.take().or_else(|| file.goal.clone());
         options.allowed = options.allowed.take().or_else(|| file.allowed.clone());
@@ -97,7 +100,7 @@ impl State {
 
     /// Reports an unusable file. A cluster that was waiting for it opens without the file or the
     /// goal.
-    pub(super) fn refuse_file(&mut self, reason: String) -> Vec<Effect> {
+    pub(super) fn reject_file(&mut self, reason: String) -> Vec<Effect> {
         (self.files.awaited, self.files.chapters) = (0, Vec::new());
         self.notify(PageNotice::File(reason));
         if !self.waits_for_file() {
@@ -108,9 +111,9 @@ impl State {
     }
 
     /// Fetches all chapters up front, so that errors surface before the lecture.
-    pub(super) fn take_playlist(&mut self, names: Vec<String>) -> Vec<Effect> {
+    pub(super) fn on_playlist_loaded(&mut self, names: Vec<String>) -> Vec<Effect> {
         if self.waits_for_file() || !self.files.chapters.is_empty() {
-            return self.refuse_file("a playlist is no scenario".to_owned());
+            return self.reject_file("unexpected playlist".to_owned());
         }
         self.files.awaited = 0;
         let mut effects = Vec::new();
@@ -120,30 +123,30 @@ impl State {
             }
             self.files.chapters.push(Chapter { name, file: None });
         }
-        effects.extend(self.begin_lecture());
+        effects.extend(self.start_lecture());
         effects
     }
 
-    fn take_chapter(&mut self, file: &Rc<ScenarioFile>) -> Vec<Effect> {
+    fn on_chapter_loaded(&mut self, file: &Rc<ScenarioFile>) -> Vec<Effect> {
         if file.scene.is_none() {
-            return self.refuse_file(format!("{} is a lesson, and no chapter", file.name));
+            return self.reject_file(format!("{} is a lesson, not a scenario", file.name));
         }
         for chapter in &mut self.files.chapters {
             if Some(&chapter.name) == file.address.as_ref() {
                 chapter.file = Some(file.clone());
             }
         }
-        self.begin_lecture()
+        self.start_lecture()
     }
 
     /// Opens the URL's chapter in the presenter view once all files have loaded.
-    fn begin_lecture(&mut self) -> Vec<Effect> {
+    fn start_lecture(&mut self) -> Vec<Effect> {
         if self.files.awaited > 0 {
             return Vec::new();
         }
         self.presenter.on = true;
-        let asked = std::mem::take(&mut self.setup.step);
-        self.open_chapter(asked.min(self.files.chapters.len() - 1))
+        let step = std::mem::take(&mut self.setup.step);
+        self.open_chapter(step.min(self.files.chapters.len() - 1))
     }
 
     /// Shows a chapter, counted from 0. Does nothing if there is none.

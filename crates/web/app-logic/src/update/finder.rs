@@ -18,18 +18,18 @@ use crate::{
 };
 
 /// The number of keys that a step writes. An isolated store gets more, so that its log is longer.
-const KEYS: u64 = 3;
-const KEYS_HERE: u64 = 6;
+const KEYS_PER_STEP: u64 = 3;
+const ISOLATED_KEYS: u64 = 6;
 /// Speeds in thousandths of real time. At the slow one, a message that takes 10 ms is in flight for
 /// many frames.
-const SLOW: u32 = 100;
-const USUAL: u32 = 1_000;
+const SLOW_SPEED: u32 = 100;
+const NORMAL_SPEED: u32 = 1_000;
 
 /// A user action in the finder.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum FinderMsg {
     /// The user pasted or typed a text, which replaces the old one.
-    Ask(String),
+    Query(String),
     /// Selects a course.
     Course(Course),
     /// Filters the catalog by a test. An empty name selects all tests.
@@ -49,17 +49,17 @@ pub enum FinderMsg {
     /// Opens a run for one of the causes and asks the user to guess which.
     Guess,
     /// Runs the step at this index.
-    Do(usize),
+    RunStep(usize),
     /// Removes the injected bug.
     Remove,
 }
 
 impl State {
     /// Sends the text to the finder's worker.
-    pub(crate) fn ask_finder(&mut self) -> Vec<Effect> {
-        self.finder.asked += 1;
+    pub(crate) fn query_finder(&mut self) -> Vec<Effect> {
+        self.finder.query_number += 1;
         vec![Effect::Finder(Question {
-            number: self.finder.asked,
+            number: self.finder.query_number,
             lang: self.appearance.lang,
             text: self.finder.text.clone(),
             course: self.finder.course,
@@ -68,9 +68,11 @@ impl State {
     }
 
     /// Handles the worker's response, or its failure to start.
-    pub(crate) fn finder_answered(&mut self, answer: Result<Answer, String>) {
+    pub(crate) fn on_finder_response(&mut self, answer: Result<Answer, String>) {
         match answer {
-            Ok(answer) if answer.number == self.finder.asked => self.finder.set_answer(answer),
+            Ok(answer) if answer.number == self.finder.query_number => {
+                self.finder.set_answer(answer)
+            }
             // The answer is outdated: the user has changed the text.
             Ok(_) => {}
             Err(reason) => self.finder.failure = Some(reason),
@@ -80,9 +82,9 @@ impl State {
     pub(crate) fn update_finder(&mut self, msg: FinderMsg, real_ms: f64) -> Vec<Effect> {
         self.finder.waiting = None;
         match msg {
-            FinderMsg::Ask(text) => {
+            FinderMsg::Query(text) => {
                 self.finder.text = text;
-                return self.ask_finder();
+                return self.query_finder();
             }
             FinderMsg::Course(course) => return self.filter_catalog(Some(course), None),
             FinderMsg::Test(test) => {
@@ -100,8 +102,8 @@ impl State {
             FinderMsg::Cause(nth) => self.finder.cause = nth,
             FinderMsg::Show => return self.show_bug(real_ms),
             FinderMsg::Watch => return self.watch_bug(),
-            FinderMsg::Guess => return self.ask_for_bug(real_ms),
-            FinderMsg::Do(nth) => return self.do_step(nth, real_ms),
+            FinderMsg::Guess => return self.start_quiz(real_ms),
+            FinderMsg::RunStep(nth) => return self.run_step(nth, real_ms),
             FinderMsg::Remove => return self.remove_bug(real_ms),
         }
         Vec::new()
@@ -109,7 +111,7 @@ impl State {
 
     fn filter_catalog(&mut self, course: Option<Course>, test: Option<String>) -> Vec<Effect> {
         (self.finder.course, self.finder.test) = (course, test);
-        self.ask_finder()
+        self.query_finder()
     }
 
     /// Opens a run with the bug of the selected cause.
@@ -124,7 +126,7 @@ impl State {
     }
 
     /// Opens a run with the bug of one of the causes. The time of the click decides which one.
-    fn ask_for_bug(&mut self, real_ms: f64) -> Vec<Effect> {
+    fn start_quiz(&mut self, real_ms: f64) -> Vec<Effect> {
         let causes = self.finder.demonstrable();
         let Some((nth, _)) = causes.get(real_ms as usize % causes.len().max(1)) else {
             return Vec::new();
@@ -158,17 +160,17 @@ impl State {
         if target == Target::Leader {
             return Ok(leader);
         }
-        let follows = |store: &StoreId| {
-            let lives = self
+        let is_follower = |store: &StoreId| {
+            let is_running = self
                 .store(*store)
                 .is_some_and(|store| is_alive(&store.life));
-            *store != leader && lives
+            *store != leader && is_running
         };
         let voting = self.voting_stores();
         let selected = self
             .selected
-            .filter(|store| voting.contains(store) && follows(store));
-        let other = || voting.iter().copied().find(follows);
+            .filter(|store| voting.contains(store) && is_follower(store));
+        let other = || voting.iter().copied().find(is_follower);
         selected.or_else(other).ok_or(DisabledReason::NoPeer)
     }
 
@@ -207,7 +209,7 @@ impl State {
             .iter()
             .map(|store| Msg::Store(StoreMsg::InjectBug(*store, bug.clone())));
         let select = Msg::Store(StoreMsg::Select(Some(store)));
-        effects.extend(self.do_all(std::iter::once(select).chain(rules).collect(), real_ms));
+        effects.extend(self.dispatch_all(std::iter::once(select).chain(rules).collect(), real_ms));
         self.overlay = None;
         self.finder.guide = Some(Guide {
             title,
@@ -229,37 +231,37 @@ impl State {
             .stores
             .into_iter()
             .map(|store| Msg::Store(StoreMsg::InjectBug(store, None)));
-        self.do_all(rules.collect(), real_ms)
+        self.dispatch_all(rules.collect(), real_ms)
     }
 
-    fn do_step(&mut self, nth: usize, real_ms: f64) -> Vec<Effect> {
-        let Some(all) = self.step(nth).and_then(Result::ok) else {
+    fn run_step(&mut self, nth: usize, real_ms: f64) -> Vec<Effect> {
+        let Some(all) = self.demo_step(nth).and_then(Result::ok) else {
             return Vec::new();
         };
         let leader = self.leader().map(|leader| leader.id);
         if let Some(guide) = &mut self.finder.guide {
             guide.done = guide.done.max(nth + 1);
-            guide.written += KEYS_HERE;
+            guide.written += ISOLATED_KEYS;
             let is_unheard = guide.demo.steps[nth] == Step::RemoveUnheard;
             guide.leaving = leader.filter(|_| is_unheard);
         }
-        self.do_all(all, real_ms)
+        self.dispatch_all(all, real_ms)
     }
 
     /// Isolates a leader as soon as its peer is removed, while its last message is still in flight.
-    pub(crate) fn lose_last_message(&mut self, real_ms: f64) -> Vec<Effect> {
+    pub(crate) fn drop_last_message(&mut self, real_ms: f64) -> Vec<Effect> {
         let leaving = self.finder.guide.as_ref().and_then(|guide| guide.leaving);
-        let is_gone = |store: &StoreId| self.store(*store).is_none_or(|one| one.peer.is_none());
+        let is_gone = |store: &StoreId| self.store(*store).is_none_or(|it| it.peer.is_none());
         let Some(store) = leaving.filter(is_gone) else {
             return Vec::new();
         };
         if let Some(guide) = &mut self.finder.guide {
             guide.leaving = None;
         }
-        self.do_all(
+        self.dispatch_all(
             vec![
                 Msg::Network(NetworkMsg::Isolate(store)),
-                Msg::Time(TimeMsg::Speed(USUAL)),
+                Msg::Time(TimeMsg::Speed(NORMAL_SPEED)),
             ],
             real_ms,
         )
@@ -268,12 +270,12 @@ impl State {
     /// Starts an election whose vote requests reach only the leader, and holds back its replies.
     fn hold_vote(&self, store: StoreId, leader: StoreId) -> Result<Vec<Msg>, DisabledReason> {
         if store == leader {
-            return Err(DisabledReason::Leads);
+            return Err(DisabledReason::IsLeader);
         }
         let campaign = self.availability(commands::CAMPAIGN.on(store))?;
         let clogged = LinkPlan {
             clogged: true,
-            ..LinkPlan::of(&self.settings())
+            ..LinkPlan::from_settings(&self.settings())
         };
         let (from, to, plan) = (leader, store, Some(clogged));
         let others = self.stores().into_iter();
@@ -289,23 +291,23 @@ impl State {
 
     /// Sends one command per store's peer directly to the leader. The scheduler would serialize
     /// them.
-    fn ask_leader(
+    fn send_to_leader(
         &self,
         stores: impl IntoIterator<Item = StoreId>,
         command: impl Fn(PeerMeta) -> AdminCommand,
     ) -> Result<Vec<Msg>, DisabledReason> {
         let store = self.leader().ok_or(DisabledReason::NoLeader)?.id;
         let region = self.region().ok_or(DisabledReason::NotOpen)?;
-        let ask = |on: StoreId| {
+        let to_msg = |on: StoreId| {
             let command = command(region.peer_on(on).ok_or(DisabledReason::NoPeer)?);
             let region = region.id;
             let request = AdminRequest { region, command };
             Ok(Msg::Act(Action::Admin { store, request }))
         };
-        stores.into_iter().map(ask).collect()
+        stores.into_iter().map(to_msg).collect()
     }
 
-    fn do_all(&mut self, all: Vec<Msg>, real_ms: f64) -> Vec<Effect> {
+    fn dispatch_all(&mut self, all: Vec<Msg>, real_ms: f64) -> Vec<Effect> {
         let mut effects = Vec::new();
         for msg in all {
             effects.extend(self.update(Event::Msg(msg), real_ms));
@@ -316,7 +318,7 @@ impl State {
     /// The messages for a demo step, or why it is disabled. Returns `None` if there is no such
     /// step.
     #[must_use]
-    pub fn step(&self, nth: usize) -> Option<Result<Vec<Msg>, DisabledReason>> {
+    pub fn demo_step(&self, nth: usize) -> Option<Result<Vec<Msg>, DisabledReason>> {
         let guide = self.finder.guide.as_ref()?;
         let (store, step) = (guide.store, *guide.demo.steps.get(nth)?);
         let leader = || {
@@ -324,35 +326,37 @@ impl State {
                 .map(|leader| leader.id)
                 .ok_or(DisabledReason::NoLeader)
         };
-        let one = |command: commands::Command| self.availability(command).map(|msg| vec![msg]);
+        let single = |command: commands::Command| self.availability(command).map(|msg| vec![msg]);
         Some(match step {
-            Step::Crash => one(commands::CRASH.on(store)),
-            Step::Restart => one(commands::START.on(store)),
-            Step::CrashLeader => leader().and_then(|leader| one(commands::CRASH.on(leader))),
-            Step::CutOff => one(commands::ISOLATE.on(store)),
-            Step::Heal => one(commands::HEAL.command()),
-            Step::Write => Ok(writes(KEYS, guide.written, None)),
-            Step::WriteHere => Ok(writes(KEYS_HERE, guide.written, Some(store))),
-            Step::ReadHere => Ok(vec![read(store)]),
-            Step::Compact => one(commands::COMPACT.command()),
+            Step::Crash => single(commands::CRASH.on(store)),
+            Step::Restart => single(commands::START.on(store)),
+            Step::CrashLeader => leader().and_then(|leader| single(commands::CRASH.on(leader))),
+            Step::CutOff => single(commands::ISOLATE.on(store)),
+            Step::Heal => single(commands::HEAL.command()),
+            Step::Write => Ok(write_msgs(KEYS_PER_STEP, guide.written, None)),
+            Step::WriteHere => Ok(write_msgs(ISOLATED_KEYS, guide.written, Some(store))),
+            Step::ReadHere => Ok(vec![read_msg(store)]),
+            Step::Compact => single(commands::COMPACT.command()),
             Step::Lead => {
-                self.ask_leader([store], |peer| AdminCommand::TransferLeader { to: peer.id })
+                self.send_to_leader([store], |peer| AdminCommand::TransferLeader { to: peer.id })
             }
-            Step::Campaign => one(commands::CAMPAIGN.on(store)),
+            Step::Campaign => single(commands::CAMPAIGN.on(store)),
             Step::HoldVote => leader().and_then(|leader| self.hold_vote(store, leader)),
-            Step::Remove => one(commands::REMOVE_PEER.on(store)),
-            Step::RemoveLeader => leader().and_then(|leader| one(commands::REMOVE_PEER.on(leader))),
+            Step::Remove => single(commands::REMOVE_PEER.on(store)),
+            Step::RemoveLeader => {
+                leader().and_then(|leader| single(commands::REMOVE_PEER.on(leader)))
+            }
             Step::RemoveTwo => leader().and_then(|leader| {
                 let mut followers = self.voting_stores();
                 followers.retain(|store| *store != leader);
-                self.ask_leader(followers, remove)
+                self.send_to_leader(followers, remove_peer)
             }),
             Step::RemoveUnheard => leader().and_then(|leader| {
-                let mut all = vec![Msg::Time(TimeMsg::Speed(SLOW))];
-                all.extend(self.ask_leader([leader], remove)?);
+                let mut all = vec![Msg::Time(TimeMsg::Speed(SLOW_SPEED))];
+                all.extend(self.send_to_leader([leader], remove_peer)?);
                 Ok(all)
             }),
-            Step::Add => one(commands::ADD_PEER.on(store)),
+            Step::Add => single(commands::ADD_PEER.on(store)),
             Step::Split => self.split_at("").map(|action| vec![Msg::Act(action)]),
             Step::FillDisk => Ok(vec![Msg::Act(Action::FillDisk { store, full: true })]),
             Step::FreeDisk => Ok(vec![Msg::Act(Action::FillDisk { store, full: false })]),
@@ -360,29 +364,29 @@ impl State {
     }
 }
 
-fn remove(peer: PeerMeta) -> AdminCommand {
+fn remove_peer(peer: PeerMeta) -> AdminCommand {
     AdminCommand::Step(OperatorStep::RemovePeer { peer })
 }
 
-fn key(nth: u64) -> Bytes {
+fn nth_key(nth: u64) -> Bytes {
     Bytes::from(format!("k{}", nth + 1))
 }
 
 /// Writes the same keys each time with new values, so that stale values are recognizable.
-fn writes(count: u64, written: u64, via: Option<StoreId>) -> Vec<Msg> {
+fn write_msgs(count: u64, written: u64, via: Option<StoreId>) -> Vec<Msg> {
     let put = |nth| Command::Put {
         cf: ColumnFamily::Default,
-        key: key(nth),
+        key: nth_key(nth),
         value: Bytes::from(format!("v{}", written + nth + 1)),
     };
     let submit = |command| Msg::Act(Action::Submit { command, via });
     (0..count).map(put).map(submit).collect()
 }
 
-fn read(store: StoreId) -> Msg {
+fn read_msg(store: StoreId) -> Msg {
     let command = Command::Get {
         cf: ColumnFamily::Default,
-        key: key(0),
+        key: nth_key(0),
     };
     let via = Some(store);
     Msg::Act(Action::Submit { command, via })
@@ -402,20 +406,20 @@ mod tests {
         update::PastMsg,
     };
 
-    fn open() -> State {
+    fn ready_page() -> State {
         let mut state = State::new(Setup::default(), Theme::Auto, Lang::En);
         state.phase = Phase::Open;
         state.frame = Some(frame(1_000).into());
         state
     }
 
-    fn does(state: &mut State, msg: Msg) -> Vec<Effect> {
+    fn dispatch(state: &mut State, msg: Msg) -> Vec<Effect> {
         state.update(Event::Msg(msg), 0.0)
     }
 
     /// Dispatches `msg` and responds to the resulting query as the worker would.
     fn query(state: &mut State, msg: Msg) {
-        let effects = does(state, msg);
+        let effects = dispatch(state, msg);
         let [Effect::Finder(question)] = &effects[..] else {
             panic!("{effects:?}");
         };
@@ -423,33 +427,33 @@ mod tests {
         state.update(Event::Finder(Ok(answer)), 0.0);
     }
 
-    fn ask(state: &mut State, text: &str) {
-        query(state, Msg::Finder(FinderMsg::Ask(text.to_owned())));
+    fn search(state: &mut State, text: &str) {
+        query(state, Msg::Finder(FinderMsg::Query(text.to_owned())));
     }
 
     fn expand_cause(state: &mut State, text: &str, id: &str) {
-        ask(state, text);
+        search(state, text);
         let causes = &state.finder.found().expect("a match").causes;
         let nth = causes.iter().position(|cause| cause.id == id);
-        does(state, Msg::Finder(FinderMsg::Cause(nth)));
+        dispatch(state, Msg::Finder(FinderMsg::Cause(nth)));
     }
 
     #[test]
     fn only_exact_matches_expand_and_no_cause_is_preselected() {
-        let mut state = open();
-        ask(&mut state, "request timeout");
+        let mut state = ready_page();
+        search(&mut state, "request timeout");
         assert_eq!(state.finder.found(), None);
-        ask(&mut state, "panic: request timeout");
+        search(&mut state, "panic: request timeout");
         assert!(state.finder.found().is_some());
         assert_eq!(state.finder.cause(), None);
     }
 
     #[test]
     fn checklist_survives_reopening_but_not_a_new_symptom() {
-        let mut state = open();
+        let mut state = ready_page();
         expand_cause(&mut state, "panic: request timeout", "last-two");
         let id = "slow-machine".to_owned();
-        does(
+        dispatch(
             &mut state,
             Msg::Finder(FinderMsg::RuleOut(id.clone(), true)),
         );
@@ -461,14 +465,14 @@ mod tests {
                 .cause()
                 .is_some_and(|cause| cause.id == "last-two")
         );
-        ask(&mut state, "find no region");
+        search(&mut state, "find no region");
         assert!(state.finder.ruled_out.is_empty() && state.finder.cause.is_none());
     }
 
     #[test]
     fn browsing_keeps_the_course_of_the_pasted_line() {
-        let mut state = open();
-        ask(&mut state, "one(101) failed to reach agreement");
+        let mut state = ready_page();
+        search(&mut state, "one(101) failed to reach agreement");
         query(&mut state, Msg::Finder(FinderMsg::Browse));
         assert_eq!(state.finder.shown_course(), Some(Course::Mit));
         assert_eq!(state.finder.found(), None);
@@ -476,12 +480,12 @@ mod tests {
 
     #[test]
     fn stale_answer_is_ignored() {
-        let mut state = open();
-        ask(&mut state, "request timeout");
-        let old = state.finder.answer.clone().expect("it was answered");
-        does(
+        let mut state = ready_page();
+        search(&mut state, "request timeout");
+        let old = state.finder.answer.clone().expect("answer should be set");
+        dispatch(
             &mut state,
-            Msg::Finder(FinderMsg::Ask("something else".to_owned())),
+            Msg::Finder(FinderMsg::Query("something else".to_owned())),
         );
         state.update(Event::Finder(Ok(old)), 0.0);
         assert!(state.finder.is_waiting());
@@ -489,42 +493,42 @@ mod tests {
 
     #[test]
     fn demo_injects_and_removes_bug() {
-        let mut state = open();
-        does(&mut state, Msg::Open(Overlay::Finder));
+        let mut state = ready_page();
+        dispatch(&mut state, Msg::Open(Overlay::Finder));
         expand_cause(
             &mut state,
             "lastIndex 9 < appliedIndex 26",
             "snapshot-keeps-log",
         );
         let bug = Some("snapshot_keeps_the_old_log".to_owned());
-        let shown = actions(&does(&mut state, Msg::Finder(FinderMsg::Show)));
+        let shown = actions(&dispatch(&mut state, Msg::Finder(FinderMsg::Show)));
         let store = StoreId::new(1);
         assert!(shown.contains(&Action::Rule { store, name: bug }));
         assert_eq!(state.overlay, None);
         assert_eq!(state.selected, Some(store));
 
-        let cut = actions(&does(&mut state, Msg::Finder(FinderMsg::Do(0))));
+        let cut = actions(&dispatch(&mut state, Msg::Finder(FinderMsg::RunStep(0))));
         assert!(matches!(cut[..], [Action::Partition { .. }]), "{cut:?}");
         assert_eq!(state.finder.guide.as_ref().map(|guide| guide.done), Some(1));
 
-        let ended = actions(&does(&mut state, Msg::Finder(FinderMsg::Remove)));
+        let ended = actions(&dispatch(&mut state, Msg::Finder(FinderMsg::Remove)));
         assert_eq!(ended, [Action::Rule { store, name: None }]);
         assert_eq!(state.finder.guide, None);
     }
 
     #[test]
     fn demo_waits_for_first_leader() {
-        let mut state = open();
+        let mut state = ready_page();
         let mut early = frame(1_000);
         early.stores[0].role = Role::Follower;
         state.frame = Some(early.into());
-        does(&mut state, Msg::Open(Overlay::Finder));
+        dispatch(&mut state, Msg::Open(Overlay::Finder));
         expand_cause(
             &mut state,
             "lastIndex 9 < appliedIndex 26",
             "snapshot-keeps-log",
         );
-        let shown = does(&mut state, Msg::Finder(FinderMsg::Show));
+        let shown = dispatch(&mut state, Msg::Finder(FinderMsg::Show));
         assert_eq!(actions(&shown), []);
         let frame = FromConductor::Frame(Box::new(frame(2_000)));
         let shown = state.update(Event::Conductor(Box::new(frame)), 0.0);
@@ -534,45 +538,49 @@ mod tests {
 
     #[test]
     fn bug_can_be_injected_after_watching_run() {
-        let mut state = open();
+        let mut state = ready_page();
         expand_cause(
             &mut state,
             "lastIndex 9 < appliedIndex 26",
             "snapshot-keeps-log",
         );
-        let effects = does(&mut state, Msg::Finder(FinderMsg::Watch));
+        let effects = dispatch(&mut state, Msg::Finder(FinderMsg::Watch));
         let watched = effects.iter().find_map(|effect| match effect {
             Effect::Send(message) => match **message {
-                ToConductor::Watch { ask, .. } => Some(ask),
+                ToConductor::Watch { id, .. } => Some(id),
                 _ => None,
             },
             _ => None,
         });
         let result = Ok(ReplayResult {
-            film: vec![frame(1_000), frame(901_000)],
+            frames: vec![frame(1_000), frame(901_000)],
             ..ReplayResult::default()
         });
-        let ask = watched.expect("a run is opened");
-        let film = FromConductor::Replay { ask, result };
-        state.update(Event::Conductor(Box::new(film)), 0.0);
+        let id = watched.expect("a run is opened");
+        let reply = FromConductor::Replay { id, result };
+        state.update(Event::Conductor(Box::new(reply)), 0.0);
         assert!(state.shows_recording());
-        let done = actions(&does(&mut state, Msg::Finder(FinderMsg::Show)));
+        let done = actions(&dispatch(&mut state, Msg::Finder(FinderMsg::Show)));
         assert!(matches!(done[..], [Action::Rule { .. }]), "{done:?}");
         assert!(!state.shows_recording());
     }
 
     #[test]
     fn quiz_hides_bug_until_guessed() {
-        let mut state = open();
-        ask(&mut state, "find no region");
-        does(&mut state, Msg::Finder(FinderMsg::Guess));
+        let mut state = ready_page();
+        search(&mut state, "find no region");
+        dispatch(&mut state, Msg::Finder(FinderMsg::Guess));
         assert_eq!(
             state.finder.cause, None,
             "the finder does not show the answer"
         );
         let bug = state.shown_bug.clone().expect("a run was opened");
         let is_right = |guess: &Guess| guess.title == bug.title;
-        let right = bug.guesses.iter().position(is_right).expect("one is right");
+        let right = bug
+            .guesses
+            .iter()
+            .position(is_right)
+            .expect("correct guess is offered");
         for nth in (0..bug.guesses.len())
             .filter(|nth| *nth != right)
             .chain([right])
@@ -580,19 +588,19 @@ mod tests {
             let shown = state.shown_bug.as_ref();
             assert!(shown.is_some_and(|bug| !bug.is_guessed && !bug.guesses.is_empty()));
             assert!(!bug.guesses[nth].effect.is_empty());
-            does(&mut state, Msg::Past(PastMsg::Guess(nth)));
+            dispatch(&mut state, Msg::Past(PastMsg::Guess(nth)));
         }
         assert!(state.shown_bug.is_some_and(|bug| bug.is_guessed));
     }
 
     #[test]
     fn hold_vote_clogs_leader_reply() {
-        let mut state = open();
+        let mut state = ready_page();
         expand_cause(&mut state, "term 3 has 2 (>1) leaders", "late-vote-counted");
-        does(&mut state, Msg::Finder(FinderMsg::Show));
+        dispatch(&mut state, Msg::Finder(FinderMsg::Show));
         let store = state.finder.guide.as_ref().map(|guide| guide.store);
         let leader = state.leader().map(|leader| leader.id);
-        let done = actions(&does(&mut state, Msg::Finder(FinderMsg::Do(0))));
+        let done = actions(&dispatch(&mut state, Msg::Finder(FinderMsg::RunStep(0))));
         let [
             Action::Link { from, to, plan },
             Action::Block { ways },
@@ -603,19 +611,28 @@ mod tests {
         };
         assert_eq!((Some(*from), Some(*to)), (leader, store));
         assert!(plan.is_some_and(|plan| plan.clogged));
-        assert!(!ways.contains(&(*to, *from)), "the leader hears it");
-        assert!(ways.iter().all(|(one, other)| one == to || other == to));
+        assert!(
+            !ways.contains(&(*to, *from)),
+            "leader must receive the request"
+        );
+        assert!(ways.iter().all(|(a, b)| a == to || b == to));
     }
 
     #[test]
     fn disabled_step_has_reason() {
-        let mut state = open();
-        ask(&mut state, "heartbeat_tells_the_raw_commit");
-        does(&mut state, Msg::Finder(FinderMsg::Show));
+        let mut state = ready_page();
+        search(&mut state, "heartbeat_tells_the_raw_commit");
+        dispatch(&mut state, Msg::Finder(FinderMsg::Show));
         let guide = state.finder.guide.clone().expect("a bug is shown");
         let heal = guide.demo.steps.iter().position(|step| *step == Step::Heal);
-        let heal = heal.expect("the network is cut first");
-        assert_eq!(state.step(heal), Some(Err(DisabledReason::NoPartition)));
-        assert_eq!(does(&mut state, Msg::Finder(FinderMsg::Do(heal))), []);
+        let heal = heal.expect("demo has a heal step");
+        assert_eq!(
+            state.demo_step(heal),
+            Some(Err(DisabledReason::NoPartition))
+        );
+        assert_eq!(
+            dispatch(&mut state, Msg::Finder(FinderMsg::RunStep(heal))),
+            []
+        );
     }
 }

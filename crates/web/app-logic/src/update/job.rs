@@ -1,7 +1,7 @@
 //! Replay jobs that the user is waiting for. Each can be canceled, and none changes the view after
 //! the user has navigated away.
 
-use protocol::{AskId, Goal, ToConductor};
+use protocol::{Goal, RequestId, ToConductor};
 
 use super::Effect;
 use crate::state::{
@@ -12,7 +12,7 @@ use crate::state::{
 impl Purpose {
     /// Whether the result will replace what the page shows.
     const fn changes_view(&self) -> bool {
-        matches!(self, Self::Film | Self::Compare | Self::Schedule)
+        matches!(self, Self::OpenRun | Self::Compare | Self::Schedule)
     }
 
     /// Whether the user waits for the replay worker.
@@ -28,10 +28,10 @@ impl Purpose {
 impl State {
     /// The newest job that the user waits for.
     #[must_use]
-    pub fn job(&self) -> Option<AskId> {
+    pub fn job(&self) -> Option<RequestId> {
         let mut jobs = self.queries.iter().rev();
         jobs.find(|(_, purpose)| purpose.is_job())
-            .map(|(ask, _)| *ask)
+            .map(|(id, _)| *id)
     }
 
     /// Whether a job will replace what the page shows.
@@ -52,11 +52,11 @@ impl State {
         let mut effects = self.end_jobs();
         let shown = self.frame.as_ref().filter(|_| self.past.is_some());
         let shown = shown.map(|frame| (Goal::Time(frame.now), frame.region.id));
-        if self.is_moving() {
+        if self.is_seeking() {
             effects.extend(self.go_live());
         } else if let Some((moment, region)) = shown {
             // The next worker has to seek to the shown moment first.
-            effects.extend(self.ask_for_moment(moment, region));
+            effects.extend(self.request_moment(moment, region));
         }
         effects
     }

@@ -141,7 +141,7 @@ impl State {
                     effects.extend(self.watch(watch, *result, real_ms));
                 }
                 FromLab::Conductor(answer) => {
-                    effects.extend(self.watched_answered(*answer, real_ms));
+                    effects.extend(self.on_watched_response(*answer, real_ms));
                 }
                 FromLab::Close => {
                     self.lab.is_staged = false;
@@ -241,14 +241,14 @@ mod tests {
     use crate::{
         commands::{
             self,
-            shortcuts::{Focus, KeyPress, meaning},
-            tests::page,
+            shortcuts::{Focus, KeyPress, msg_for_key},
+            tests::open_page,
         },
         state::tests::frame,
         update::{Event, TimeMsg},
     };
 
-    fn does(state: &mut State, msg: Msg) -> Vec<Run> {
+    fn dispatch(state: &mut State, msg: Msg) -> Vec<Run> {
         let effects = state.update(Event::Msg(msg), 0.0).into_iter();
         let run = |effect| match effect {
             Effect::Send(message) => match *message {
@@ -273,35 +273,35 @@ mod tests {
     #[test]
     fn cluster_pauses_in_lab_and_resumes_after() {
         let open = || Msg::Run(commands::OWN_RAFT.command());
-        let mut state = page(frame(1_000));
-        assert_eq!(does(&mut state, open()), [Run::Pause]);
+        let mut state = open_page(frame(1_000));
+        assert_eq!(dispatch(&mut state, open()), [Run::Pause]);
         assert!(state.setup.own_raft && !state.running());
-        assert_eq!(does(&mut state, open()), []);
-        assert_eq!(does(&mut state, Msg::Lab(LabMsg::Leave)), [Run::Play]);
+        assert_eq!(dispatch(&mut state, open()), []);
+        assert_eq!(dispatch(&mut state, Msg::Lab(LabMsg::Leave)), [Run::Play]);
         // It stays paused if the user had paused it.
-        does(&mut state, Msg::Time(TimeMsg::PlayOrPause));
-        assert_eq!(does(&mut state, open()), []);
-        assert_eq!(does(&mut state, Msg::Lab(LabMsg::Leave)), []);
+        dispatch(&mut state, Msg::Time(TimeMsg::PlayOrPause));
+        assert_eq!(dispatch(&mut state, open()), []);
+        assert_eq!(dispatch(&mut state, Msg::Lab(LabMsg::Leave)), []);
     }
 
     #[test]
     fn lab_ignores_shortcuts_and_exits_on_cluster_command() {
-        let mut state = page(frame(1_000));
-        does(&mut state, Msg::Lab(LabMsg::Open(None)));
+        let mut state = open_page(frame(1_000));
+        dispatch(&mut state, Msg::Lab(LabMsg::Open(None)));
         for key in [" ", "f", "c", "Enter", "Escape"] {
-            assert_eq!(meaning(&press(key, false), &state), None, "{key}");
+            assert_eq!(msg_for_key(&press(key, false), &state), None, "{key}");
         }
-        let search = meaning(&press("k", true), &state);
+        let search = msg_for_key(&press("k", true), &state);
         assert_eq!(search, Some(Msg::Open(Overlay::Search)));
         for msg in [
             Msg::Open(Overlay::Search),
             Msg::Close,
             Msg::Page(PageMsg::NextTheme),
         ] {
-            does(&mut state, msg);
+            dispatch(&mut state, msg);
             assert!(state.setup.own_raft);
         }
-        does(&mut state, Msg::Run(commands::REGION_MENU.command()));
+        dispatch(&mut state, Msg::Run(commands::REGION_MENU.command()));
         assert!(!state.setup.own_raft);
     }
 }

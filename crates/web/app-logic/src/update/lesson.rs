@@ -37,8 +37,8 @@ impl State {
             }
             LessonMsg::Open(nth) => {
                 let lesson = self.lessons.all().nth(nth);
-                let address = lesson.map(|lesson| self.setup.lesson_url(Some(&lesson.id)));
-                address.map(Effect::Go).into_iter().collect()
+                let url = lesson.map(|lesson| self.setup.lesson_url(Some(&lesson.id)));
+                url.map(Effect::Navigate).into_iter().collect()
             }
             LessonMsg::Press(press) => {
                 let answer = match press {
@@ -63,12 +63,12 @@ impl State {
     /// Reports the URL's region if the cluster does not have it.
     pub(super) fn check_region(&mut self, frame: &Frame) {
         let is_known = self.host.is_ready && !frame.regions.is_empty();
-        let asked = self.setup.options.region.filter(|_| is_known);
-        let regions = frame.regions.iter().map(|one| one.region.id);
+        let requested = self.setup.options.region.filter(|_| is_known);
+        let regions = frame.regions.iter().map(|entry| entry.region.id);
         let regions: Vec<RegionId> = regions.collect();
-        if let Some(region) = asked.filter(|region| !regions.contains(region)) {
+        if let Some(region) = requested.filter(|region| !regions.contains(region)) {
             self.setup.options.region = None;
-            let choices: Vec<String> = regions.iter().map(|one| one.get().to_string()).collect();
+            let choices: Vec<String> = regions.iter().map(|id| id.get().to_string()).collect();
             self.report_invalid_parameter("region", region.get(), choices.join(", "));
         }
     }
@@ -82,8 +82,8 @@ impl State {
 
     /// Starts the URL's lesson once its cluster is open. Runs only once, because a lesson opens new
     /// clusters itself.
-    pub(super) fn begin_lesson(&mut self) -> Vec<Effect> {
-        if !self.shows_lesson() || std::mem::replace(&mut self.has_begun_lesson, true) {
+    pub(super) fn start_lesson(&mut self) -> Vec<Effect> {
+        if !self.shows_lesson() || std::mem::replace(&mut self.has_started_lesson, true) {
             return Vec::new();
         }
         let lesson = self.setup.lesson.clone().unwrap_or_default();
@@ -95,7 +95,7 @@ impl State {
 
     /// Shows on the timeline what has happened since the newest leader was elected. Lessons run so
     /// slowly that the default scale would show only the last heartbeats.
-    fn show_since_election(&mut self) {
+    fn zoom_to_last_election(&mut self) {
         let (Some(frame), Some(leader)) = (&self.frame, self.leader()) else {
             return;
         };
@@ -109,18 +109,18 @@ impl State {
 
     /// Selects the first store mentioned in `text`, so that the inspector has the buttons that the
     /// reader needs.
-    fn inspect_named(&mut self, text: &str, real_ms: f64) -> Vec<Effect> {
+    fn select_mentioned_store(&mut self, text: &str, real_ms: f64) -> Vec<Effect> {
         let store_of = |word: &str| {
             let number: u64 = word.strip_prefix('S')?.parse().ok()?;
             StoreId::try_from(number).ok()
         };
-        let mut words = text.split(|sign: char| !sign.is_ascii_alphanumeric());
+        let mut words = text.split(|ch: char| !ch.is_ascii_alphanumeric());
         let named = words.find_map(store_of);
         let Some(store) = named.filter(|store| self.stores().contains(store)) else {
             return Vec::new();
         };
         if self.selected != Some(store) {
-            self.inspector.forget();
+            self.inspector.clear();
             self.inspector.open(self.inspector.tab);
         }
         self.selected = Some(store);
@@ -132,14 +132,18 @@ impl State {
         match message {
             FromLesson::Show(view) => {
                 self.lessons.failure = None;
-                let asked = std::mem::take(&mut self.setup.step);
-                if asked >= view.steps {
-                    self.report_invalid_parameter("step", asked + 1, format!("1 … {}", view.steps));
+                let requested = std::mem::take(&mut self.setup.step);
+                if requested >= view.steps {
+                    self.report_invalid_parameter(
+                        "step",
+                        requested + 1,
+                        format!("1 … {}", view.steps),
+                    );
                 }
-                let began = self.host.step;
-                let mut effects = self.follow_player(&view);
-                if self.host.step.is_some() && self.host.step != began {
-                    effects.extend(self.inspect_named(&view.text.en, real_ms));
+                let previous_step = self.host.step;
+                let mut effects = self.report_lesson_step(&view);
+                if self.host.step.is_some() && self.host.step != previous_step {
+                    effects.extend(self.select_mentioned_store(&view.text.en, real_ms));
                 }
                 let was_preparing = self.is_preparing_step();
                 let stage = |view: &LessonView| {
@@ -148,22 +152,22 @@ impl State {
                 };
                 let last = self.lessons.open.as_deref().map(stage);
                 let is_new = last.is_some_and(|last| last != stage(&view));
-                self.lessons.has_news |= is_new && self.dock.panel != Panel::Lesson;
+                self.lessons.has_unseen_step |= is_new && self.dock.panel != Panel::Lesson;
                 let has_moved = last.is_some_and(|(step, _)| step != view.step);
                 self.lessons.open = Some(view);
                 effects.extend(self.update_url().filter(|_| has_moved));
                 if was_preparing && !self.is_preparing_step() {
-                    self.show_since_election();
+                    self.zoom_to_last_election();
                 }
                 return effects;
             }
-            FromLesson::Tests(tests) => return self.take_tests(tests),
+            FromLesson::Tests(tests) => return self.on_tests_loaded(tests),
             FromLesson::Line { .. } | FromLesson::Goal(_) => return self.on_host_result(message),
             FromLesson::Index(index) => self.lessons.index = Some(index),
-            FromLesson::File(file) => return self.take_file(*file),
-            FromLesson::Playlist(names) => return self.take_playlist(names),
+            FromLesson::File(file) => return self.on_file_loaded(*file),
+            FromLesson::Playlist(names) => return self.on_playlist_loaded(names),
             FromLesson::Refused(reason) if self.files.awaited > 0 => {
-                return self.refuse_file(reason);
+                return self.reject_file(reason);
             }
             FromLesson::Refused(reason) => {
                 self.lessons.failure = Some(reason);
@@ -173,7 +177,7 @@ impl State {
                 }
             }
             // The page has already forwarded this message.
-            FromLesson::Tell(_) => {}
+            FromLesson::Conductor(_) => {}
         }
         Vec::new()
     }
@@ -214,8 +218,8 @@ mod tests {
             };
             state.update(Event::Conductor(Box::new(message)), 0.0)
         };
-        let begins = Effect::FetchLesson("partition".to_owned(), 2);
-        assert_eq!(opened(), [Effect::FetchLessons, begins]);
+        let fetch = Effect::FetchLesson("partition".to_owned(), 2);
+        assert_eq!(opened(), [Effect::FetchLessons, fetch]);
         assert_eq!(opened(), []);
     }
 
@@ -268,9 +272,9 @@ mod tests {
             chapters: vec![chapter("partition"), chapter("four-disks")],
             paths: Vec::new(),
         });
-        let address = state.setup.lesson_url(Some("four-disks"));
+        let url = state.setup.lesson_url(Some("four-disks"));
         let open = state.update_lesson(LessonMsg::Open(1));
-        assert_eq!(open, [Effect::Go(address)]);
+        assert_eq!(open, [Effect::Navigate(url)]);
         assert_eq!(state.update_lesson(LessonMsg::Open(2)), []);
     }
 
@@ -281,10 +285,7 @@ mod tests {
         state.frame = Some(now);
         let mut view = state.lessons.open.clone().expect("a lesson");
         state.on_lesson(FromLesson::Show(view.clone()), 0.0);
-        assert!(
-            state.dock.viewport.is_usual(),
-            "the script is still at work"
-        );
+        assert!(state.dock.viewport.is_default(), "script is still running");
         view.state = StepState::Reading;
         state.on_lesson(FromLesson::Show(view), 0.0);
         // The leader was elected three seconds ago.
@@ -315,30 +316,30 @@ mod tests {
     #[test]
     fn step_change_is_flagged_in_other_panel() {
         let is_open = StepState::Open {
-            is_done_for_you: false,
+            is_scripted: false,
             is_late: false,
         };
         let mut state = in_lesson(is_open);
         let mut view = state.lessons.open.clone().expect("a lesson");
         state.update_dock(DockMsg::Panel(Panel::Client), 0.0);
         state.on_lesson(FromLesson::Show(view.clone()), 0.0);
-        assert!(!state.lessons.has_news);
+        assert!(!state.lessons.has_unseen_step);
         view.step += 1;
         state.on_lesson(FromLesson::Show(view.clone()), 0.0);
-        assert!(state.lessons.has_news);
+        assert!(state.lessons.has_unseen_step);
         state.update_dock(DockMsg::Panel(Panel::Lesson), 0.0);
-        assert!(!state.lessons.has_news);
+        assert!(!state.lessons.has_unseen_step);
         view.state = StepState::Reading;
         state.on_lesson(FromLesson::Show(view), 0.0);
-        assert!(!state.lessons.has_news, "the reader sees it");
+        assert!(!state.lessons.has_unseen_step, "lesson panel is visible");
     }
 
     #[test]
     fn lesson_url_uses_lesson_cluster() {
         let setup = Setup::default();
-        let address = setup.lesson_url(Some("partition"));
-        assert!(address.starts_with("?cluster=lesson"), "{address}");
-        assert!(address.ends_with("&lesson=partition"), "{address}");
+        let url = setup.lesson_url(Some("partition"));
+        assert!(url.starts_with("?cluster=lesson"), "{url}");
+        assert!(url.ends_with("&lesson=partition"), "{url}");
         assert!(!setup.lesson_url(None).contains("lesson"));
     }
 }

@@ -16,7 +16,7 @@ pub enum MessageMsg {
     /// Selects a message.
     Select(MessageKey),
     /// Selects the next or previous message in delivery order.
-    SelectBeside {
+    SelectAdjacent {
         /// Whether to select the next one.
         next: bool,
     },
@@ -28,9 +28,9 @@ impl State {
     pub(crate) fn update_message(&mut self, msg: MessageMsg) -> Vec<Effect> {
         match msg {
             MessageMsg::Select(message) => self.select_message(Some(message)),
-            MessageMsg::SelectBeside { next } => {
-                let beside = self.message_beside(next);
-                self.select_message(beside)
+            MessageMsg::SelectAdjacent { next } => {
+                let adjacent = self.adjacent_message(next);
+                self.select_message(adjacent)
             }
             MessageMsg::Handle(message, handling) => {
                 let actions = self.message_actions(message, handling).unwrap_or_default();
@@ -51,7 +51,7 @@ impl State {
     }
 
     /// The message of the shown region that is due directly after or before the selected one.
-    fn message_beside(&self, next: bool) -> Option<MessageKey> {
+    fn adjacent_message(&self, next: bool) -> Option<MessageKey> {
         let frame = self.frame.as_ref()?;
         let shown = frame.messages.iter();
         let mut all: Vec<&MessageFrame> = shown
@@ -59,13 +59,13 @@ impl State {
             .collect();
         small_sort::sort_by_key(&mut all, |message| (message.due, key(message)));
         let count = all.len();
-        let place = |selected| all.iter().position(|message| key(message) == selected);
-        let beside = match (self.selected_message().and_then(place), next) {
+        let position = |selected| all.iter().position(|message| key(message) == selected);
+        let adjacent = match (self.selected_message().and_then(position), next) {
             (None, true) => 0,
             (None, false) => count.checked_sub(1)?,
             (Some(at), true) => (at + 1) % count,
             (Some(at), false) => (at + count - 1) % count,
         };
-        all.get(beside).map(|message| key(message))
+        all.get(adjacent).map(|message| key(message))
     }
 }

@@ -36,7 +36,7 @@ mod welcome;
 use js_sys::Array;
 use lab_protocol::{FromLab, ToLab};
 use protocol::{
-    AskId, FromConductor, ToConductor,
+    FromConductor, RequestId, ToConductor,
     lesson::{FromLesson, ToLesson},
 };
 use symptoms::{Answer, Question};
@@ -88,7 +88,7 @@ pub enum Event {
     /// Called regularly in real time, also while virtual time is paused.
     Tick,
     /// The next moment of the playback is due.
-    PlayOn,
+    AdvancePlayback,
     /// The symptom finder's answer, or why it could not be loaded.
     Finder(Result<Answer, String>),
     /// The analysis of the user's log, or why it could not be read.
@@ -207,8 +207,8 @@ pub enum Effect {
     LabFile(Array),
     /// Save a part of the page as a picture.
     Picture(Picture),
-    /// Send [`Event::PlayOn`] when the next moment is due.
-    PlayOn,
+    /// Send [`Event::AdvancePlayback`] when the next moment is due.
+    AdvancePlayback,
     /// Send a message to the lesson worker.
     Lesson(Box<ToLesson>),
     /// Fetch the list of lessons.
@@ -224,23 +224,23 @@ pub enum Effect {
     /// Fetch the recording from this URL.
     FetchRecording(String),
     /// Send this message to the host page.
-    Tell(String),
+    PostToHost(String),
     /// Reject a request from the host page.
-    TellRefusal(AskId, PageNotice),
+    RejectHostRequest(RequestId, PageNotice),
     /// Respond to the host page with a link that has this URL fragment.
-    TellLink(AskId, String),
+    SendLinkToHost(RequestId, String),
     /// Reload the page.
     Reload,
     /// Navigate to a URL.
-    Go(String),
+    Navigate(String),
     /// Navigate to a URL and replace the current history entry, which only redirects.
-    GoInstead(String),
+    Redirect(String),
     /// Remember the text of a file, for [`OWN_FILE`](crate::state::files::OWN_FILE).
-    KeepFile(String),
+    StoreFile(String),
     /// Copy this text.
     Copy(String),
     /// Replace the page's URL without reloading.
-    Address(String),
+    ReplaceUrl(String),
     /// Save a file.
     Save {
         /// The suggested file name.
@@ -257,7 +257,7 @@ pub enum Effect {
     /// Apply and persist projector mode.
     Projector(bool),
     /// Persist that the welcome was dismissed.
-    Welcomed,
+    DismissWelcome,
 }
 
 impl Effect {
@@ -285,8 +285,8 @@ impl State {
     fn handle(&mut self, event: Event, real_ms: f64) -> Vec<Effect> {
         match event {
             Event::Msg(msg) => {
-                let welcomed = self.leave_welcome(&msg);
-                let mut effects = self.update_by(msg, real_ms);
+                let welcomed = self.dismiss_welcome(&msg);
+                let mut effects = self.dispatch(msg, real_ms);
                 effects.extend(welcomed);
                 effects
             }
@@ -304,7 +304,7 @@ impl State {
                 Vec::new()
             }
             Event::Finder(answer) => {
-                self.finder_answered(answer);
+                self.on_finder_response(answer);
                 let mut effects = self.open_named_bug();
                 if self.finder.needs_tests() {
                     effects.extend(self.fetch_tests());
@@ -312,15 +312,15 @@ impl State {
                 effects
             }
             Event::OwnLog(answer) => {
-                self.own_log_answered(answer);
+                self.on_own_log_response(answer);
                 Vec::new()
             }
-            Event::PlayOn => self.play_on(real_ms),
+            Event::AdvancePlayback => self.advance_playback(real_ms),
             Event::Lesson(message) => self.on_lesson(message, real_ms),
-            Event::Scene(text) => self.take_scene(&text),
+            Event::Scene(text) => self.on_scene_loaded(&text),
             // The user has canceled loading.
             Event::Recording(_) if !self.is_opening_run() => Vec::new(),
-            Event::Recording(result) => self.take_recording(result),
+            Event::Recording(result) => self.on_recording_loaded(result),
             Event::Host(message) => self.on_host(&message, real_ms),
             Event::Tick => {
                 self.age_pending_speed();
@@ -337,29 +337,29 @@ impl State {
         }
     }
 
-    fn update_by(&mut self, msg: Msg, real_ms: f64) -> Vec<Effect> {
+    fn dispatch(&mut self, msg: Msg, real_ms: f64) -> Vec<Effect> {
         if needs_cluster(&msg) && !self.shows_watched() {
             let mut effects = self.leave_own_raft();
-            effects.extend(self.update_shown(msg, real_ms));
+            effects.extend(self.handle_msg(msg, real_ms));
             return effects;
         }
-        self.update_shown(msg, real_ms)
+        self.handle_msg(msg, real_ms)
     }
 
-    fn update_shown(&mut self, msg: Msg, real_ms: f64) -> Vec<Effect> {
+    fn handle_msg(&mut self, msg: Msg, real_ms: f64) -> Vec<Effect> {
         match msg {
             Msg::Run(command) => match self.availability(command) {
-                Ok(msg) => self.update_by(msg, real_ms),
+                Ok(msg) => self.dispatch(msg, real_ms),
                 Err(_) => Vec::new(),
             },
             Msg::RunOnSelected(command) => match self.selected {
-                Some(store) => self.update_by(Msg::Run(command.on(store)), real_ms),
+                Some(store) => self.dispatch(Msg::Run(command.on(store)), real_ms),
                 None => Vec::new(),
             },
             Msg::Confirm(command) => {
                 self.overlay = None;
                 match self.confirmed(command) {
-                    Ok(msg) => self.update_by(msg, real_ms),
+                    Ok(msg) => self.dispatch(msg, real_ms),
                     Err(_) => Vec::new(),
                 }
             }
@@ -396,7 +396,7 @@ impl State {
             Some(Layer::Explanation) => self.explanation = None,
             Some(Layer::Job) => return self.cancel_jobs(),
             Some(Layer::Past) => return self.go_live(),
-            // The welcome is closed by `leave_welcome`.
+            // The welcome is closed by `dismiss_welcome`.
             Some(Layer::Welcome) | None => {}
         }
         Vec::new()

@@ -62,7 +62,7 @@ impl State {
             NetworkMsg::ChangeLinks(links, change) => {
                 let actions = self.change_links(links, change).into_iter();
                 return actions
-                    .flat_map(|action| self.order(action, Purpose::Act))
+                    .flat_map(|action| self.send_action(action, Purpose::Act))
                     .collect();
             }
             // A line that separates no stores has no effect.
@@ -97,7 +97,7 @@ impl State {
         let far = std::mem::take(&mut self.partition.far_side);
         self.select_tool(Tool::Select);
         let action = match one_way {
-            true => self.block(|from, to| far.contains(&from) && !far.contains(&to)),
+            true => self.block_links(|from, to| far.contains(&from) && !far.contains(&to)),
             false => Action::Partition { groups },
         };
         self.act(action)
@@ -113,11 +113,11 @@ impl State {
         if self.drawn_line().is_none() {
             return;
         }
-        let (one, other) = self.geometry().sides(from, to);
+        let (left, right) = self.geometry().sides(from, to);
         let leader = self.leader().map(|leader| leader.id);
-        let leads = |side: &Vec<_>| leader.is_some_and(|leader| side.contains(&leader));
-        let is_one = (one.len(), leads(&one)) <= (other.len(), leads(&other));
-        let far = if is_one { one } else { other };
+        let has_leader = |side: &Vec<_>| leader.is_some_and(|leader| side.contains(&leader));
+        let is_left_far = (left.len(), has_leader(&left)) <= (right.len(), has_leader(&right));
+        let far = if is_left_far { left } else { right };
         self.partition.far_side = far.into_iter().collect();
     }
 }

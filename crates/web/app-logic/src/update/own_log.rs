@@ -38,12 +38,12 @@ impl State {
                 self.own_log = OwnLog::default();
                 vec![Effect::EndLog]
             }
-            OwnLogMsg::Watch(cause) => self.watch_broken_rule(&cause),
+            OwnLogMsg::Watch(cause) => self.watch_violation(&cause),
         }
     }
 
     /// Handles the worker's response, or its failure to start.
-    pub(crate) fn own_log_answered(&mut self, answer: Result<Box<Answer>, String>) {
+    pub(crate) fn on_own_log_response(&mut self, answer: Result<Box<Answer>, String>) {
         match answer {
             Ok(answer) => {
                 self.own_log.is_reading = answer.percent < 100;
@@ -53,7 +53,7 @@ impl State {
         }
     }
 
-    fn watch_broken_rule(&mut self, cause: &str) -> Vec<Effect> {
+    fn watch_violation(&mut self, cause: &str) -> Vec<Effect> {
         let answer = self.own_log.answer.as_ref();
         let proof = answer.and_then(|answer| answer.report.proof.as_ref());
         let demo = proof.and_then(|proof| proof.demos.get(self.appearance.lang as usize));
@@ -95,12 +95,12 @@ mod tests {
 
     use super::*;
     use crate::{
-        commands::tests::page,
+        commands::tests::open_page,
         state::tests::frame,
         update::{Event, Msg},
     };
 
-    fn answer(percent: u8) -> Box<Answer> {
+    fn analysis(percent: u8) -> Box<Answer> {
         let bug = "vote_cleared_in_the_same_term";
         let proof = Proof {
             what: Message::new("title"),
@@ -110,7 +110,7 @@ mod tests {
             demos: Vec::from_iter(symptoms::demo(bug, Lang::En)),
         };
         let report = Report {
-            verdict: Verdict::Broken(Grade::Broken),
+            verdict: Verdict::Violation(Grade::Definite),
             headline: Message::new("headline"),
             kit: None,
             files: Vec::new(),
@@ -125,14 +125,14 @@ mod tests {
 
     #[test]
     fn watch_opens_bug_for_violated_rule() {
-        let mut state = page(frame(1_000));
+        let mut state = open_page(frame(1_000));
         let cause = "The vote is cleared. Or it is not.";
         let watch = || Event::Msg(Msg::OwnLog(OwnLogMsg::Watch(cause.to_owned())));
         assert_eq!(state.update(watch(), 0.0), []);
         state.own_log.is_reading = true;
-        state.update(Event::OwnLog(Ok(answer(50))), 0.0);
+        state.update(Event::OwnLog(Ok(analysis(50))), 0.0);
         assert!(state.own_log.is_reading);
-        state.update(Event::OwnLog(Ok(answer(100))), 0.0);
+        state.update(Event::OwnLog(Ok(analysis(100))), 0.0);
         assert!(!state.own_log.is_reading);
         assert!(!state.update(watch(), 0.0).is_empty());
         let title = state.shown_bug.map(|bug| bug.title);

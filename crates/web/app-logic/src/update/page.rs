@@ -51,8 +51,10 @@ impl State {
             PageMsg::Lang(lang) => {
                 self.appearance.lang = lang;
                 let named = self.setup.lang.as_mut().map(|named| *named = lang);
-                let address = named.and_then(|()| self.update_url());
-                return std::iter::once(Effect::Lang(lang)).chain(address).collect();
+                let url_update = named.and_then(|()| self.update_url());
+                return std::iter::once(Effect::Lang(lang))
+                    .chain(url_update)
+                    .collect();
             }
             PageMsg::Letters(on) => {
                 self.appearance.letters = on;
@@ -70,9 +72,9 @@ impl State {
     fn set_theme(&mut self, theme: Theme) -> Vec<Effect> {
         self.appearance.theme = theme;
         let named = self.setup.theme.as_mut().map(|named| *named = theme);
-        let address = named.and_then(|()| self.update_url());
+        let url_update = named.and_then(|()| self.update_url());
         let theme = std::iter::once(Effect::Theme(theme));
-        theme.chain(address).collect()
+        theme.chain(url_update).collect()
     }
 
     pub(crate) fn open_overlay(&mut self, overlay: Overlay) -> Vec<Effect> {
@@ -92,8 +94,12 @@ impl State {
             }
             _ => {}
         }
-        let asks = overlay == Overlay::Finder;
+        let is_finder = overlay == Overlay::Finder;
         self.overlay = Some(overlay);
-        if asks { self.ask_finder() } else { Vec::new() }
+        if is_finder {
+            self.query_finder()
+        } else {
+            Vec::new()
+        }
     }
 }

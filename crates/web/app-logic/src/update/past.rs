@@ -3,11 +3,12 @@
 use std::rc::Rc;
 
 use protocol::{
-    AskId, Goal, OtherRun, Query, ReplayError, ReplayJob, ReplayResult, Run, SCENES, ToConductor,
+    Goal, OtherRun, Query, ReplayError, ReplayJob, ReplayResult, RequestId, Run, SCENES,
+    ToConductor,
 };
 use types::{
     action::Action,
-    frame::{Frame, Happening, WhyTopic},
+    frame::{Frame, TimelineItem, WhyTopic},
     id::RegionId,
     settings::{SettingSpec, TABLE},
     store::ReadMode,
@@ -26,7 +27,7 @@ use crate::state::{
 
 /// Initial playback speeds, in thousandths of real time. Scenes are slower because every message
 /// matters.
-const USUAL_SPEED: u32 = 1_000;
+const DEFAULT_SPEED: u32 = 1_000;
 const SCENE_SPEED: u32 = 100;
 
 /// A user action on past moments or other runs.
@@ -60,7 +61,7 @@ pub enum PastMsg {
     /// Explains why the selected store has its role.
     Why,
     /// Explains another topic.
-    WhyThis(WhyTopic),
+    WhyTopic(WhyTopic),
     /// Creates a link to the moment that is shown.
     Share,
     /// Saves the run up to the moment that is shown as a scenario.
@@ -133,11 +134,11 @@ impl State {
                 Vec::new()
             }
             PastMsg::Why => match self.selected {
-                Some(store) => self.ask_why(WhyTopic::Role(store)),
+                Some(store) => self.request_why(WhyTopic::Role(store)),
                 None => Vec::new(),
             },
-            PastMsg::WhyThis(topic) => self.ask_why(topic),
-            PastMsg::OtherSchedule => self.ask_for_schedule(),
+            PastMsg::WhyTopic(topic) => self.request_why(topic),
+            PastMsg::OtherSchedule => self.request_schedule(),
             PastMsg::Share => self.share(),
             PastMsg::SaveScenario => self.save_scenario(),
             PastMsg::OpenScenario(text) => self.open_scenario(text),
@@ -169,12 +170,16 @@ impl State {
             return Vec::new();
         };
         let region = region.unwrap_or(frame.region.id);
-        if let Some(past) = self.past.as_mut().filter(|past| past.asked.is_some()) {
+        if let Some(past) = self
+            .past
+            .as_mut()
+            .filter(|past| past.pending_seek.is_some())
+        {
             past.next = Some(goal);
             return Vec::new();
         }
         if self.past.is_some() {
-            return self.ask_for_moment(goal, region).into_iter().collect();
+            return self.request_moment(goal, region).into_iter().collect();
         }
         let resumes = self.running();
         let pause = if resumes {
@@ -196,12 +201,12 @@ impl State {
             speed: None,
             live: frame,
             resumes,
-            asked: None,
+            pending_seek: None,
             next,
             own: None,
         });
-        let ask = self.ask_for_moment(first, region);
-        pause.into_iter().chain(ask).collect()
+        let seek = self.request_moment(first, region);
+        pause.into_iter().chain(seek).collect()
     }
 
     /// Shows the end of a recording.
@@ -214,11 +219,11 @@ impl State {
         self.go_to(Goal::Time(end))
     }
 
-    pub(crate) fn ask_for_moment(&mut self, to: Goal, region: RegionId) -> Option<Effect> {
-        let ask = self.ask(Purpose::Moment);
-        self.past.as_mut()?.asked = Some(ask);
+    pub(crate) fn request_moment(&mut self, to: Goal, region: RegionId) -> Option<Effect> {
+        let id = self.new_request(Purpose::Moment);
+        self.past.as_mut()?.pending_seek = Some(id);
         let job = ReplayJob::Go { to, region };
-        Some(Effect::send(ToConductor::Replay { ask, job }))
+        Some(Effect::send(ToConductor::Replay { id, job }))
     }
 
     /// Returns to the present.
@@ -238,7 +243,7 @@ impl State {
         self.notices
             .retain(|notice| notice.what != PageNotice::InThePast);
         self.dock.viewport = Viewport::default();
-        self.inspector.forget();
+        self.inspector.clear();
         if let Some(own) = past.own {
             let LiveRun {
                 frame,
@@ -263,8 +268,8 @@ impl State {
 
     /// Plays or pauses a recording or a prepared run. At its end, the playback starts from the
     /// beginning.
-    pub(super) fn play_file(&mut self, real_ms: f64) -> Vec<Effect> {
-        let (is_playing, is_live) = (self.plays_past(), self.has_live_servers());
+    pub(super) fn toggle_playback(&mut self, real_ms: f64) -> Vec<Effect> {
+        let (is_playing, is_live) = (self.is_playing_recording(), self.has_live_servers());
         let (Some(past), Some(frame)) = (&mut self.past, &self.frame) else {
             return Vec::new();
         };
@@ -274,23 +279,23 @@ impl State {
         match (is_playing, is_at_end) {
             (true, _) => Vec::new(),
             (false, true) => self.go_to(Goal::Time(begin)),
-            (false, false) => vec![Effect::PlayOn],
+            (false, false) => vec![Effect::AdvancePlayback],
         }
     }
 
     /// Shows the next moment of the playback.
-    pub(super) fn play_on(&mut self, real_ms: f64) -> Vec<Effect> {
+    pub(super) fn advance_playback(&mut self, real_ms: f64) -> Vec<Effect> {
         let (speed, is_live) = (f64::from(self.speed()), self.has_live_servers());
         let (Some(past), Some(frame)) = (&mut self.past, &self.frame) else {
             return Vec::new();
         };
-        let Some(last_ms) = past.played_ms.filter(|_| past.asked.is_none()) else {
+        let Some(last_ms) = past.played_ms.filter(|_| past.pending_seek.is_none()) else {
             return Vec::new();
         };
         past.played_ms = Some(real_ms);
         // On a busy computer the playback becomes slower, but skips nothing.
-        let passed_us = (real_ms - last_ms).clamp(16.0, 300.0) * speed;
-        let next = frame.now.plus(passed_us as u64);
+        let elapsed_us = (real_ms - last_ms).clamp(16.0, 300.0) * speed;
+        let next = frame.now.plus(elapsed_us as u64);
         let end = self.watched.as_ref().and_then(|run| run.until);
         let end = end.unwrap_or(if is_live { next } else { past.live.now });
         let next = next.min(end);
@@ -321,8 +326,8 @@ impl State {
             true => ReplayJob::Share { is_live: false },
             false => ReplayJob::Branch { actions },
         };
-        let ask = self.ask(Purpose::Branch);
-        vec![Effect::send(ToConductor::Replay { ask, job })]
+        let id = self.new_request(Purpose::Branch);
+        vec![Effect::send(ToConductor::Replay { id, job })]
     }
 
     /// Saves the disks of the shown moment as another cluster, and opens it.
@@ -335,11 +340,11 @@ impl State {
             settings: Box::new(settings),
             is_live: self.past.is_none(),
         };
-        let ask = self.ask(Purpose::Branch);
-        vec![Effect::send(ToConductor::Replay { ask, job })]
+        let id = self.new_request(Purpose::Branch);
+        vec![Effect::send(ToConductor::Replay { id, job })]
     }
 
-    fn forked(&mut self, result: Result<ReplayResult, ReplayError>) -> Vec<Effect> {
+    fn on_branch_created(&mut self, result: Result<ReplayResult, ReplayError>) -> Vec<Effect> {
         if let Ok(ReplayResult { link, .. }) = &result
             && !link.is_empty()
         {
@@ -350,7 +355,7 @@ impl State {
         match result.map(|result| result.cluster.zip(self.settings_to_continue())) {
             Ok(Some((cluster, settings))) => {
                 let setup = self.setup.with_real_disks();
-                vec![Effect::Go(setup.url(&cluster, settings))]
+                vec![Effect::Navigate(setup.url(&cluster, settings))]
             }
             Ok(None) => Vec::new(),
             Err(error) => {
@@ -382,7 +387,9 @@ impl State {
         let opened_from = match self.overlay.take() {
             // Toggling the bug reopens the run, so keep its origin.
             None if self.shows_recording() => self.opened_from.take(),
-            over => over.filter(|over| matches!(over, Overlay::Finder | Overlay::OwnLog)),
+            overlay => {
+                overlay.filter(|overlay| matches!(overlay, Overlay::Finder | Overlay::OwnLog))
+            }
         };
         let mut effects = self.leave_own_raft();
         effects.extend(self.leave_run());
@@ -413,8 +420,8 @@ impl State {
             | OtherRun::Servers { .. }
             | OtherRun::Test { .. } => None,
         };
-        let ask = self.ask(Purpose::Film);
-        effects.push(Effect::send(ToConductor::Watch { ask, run }));
+        let id = self.new_request(Purpose::OpenRun);
+        effects.push(Effect::send(ToConductor::Watch { id, run }));
         effects
     }
 
@@ -426,9 +433,9 @@ impl State {
         if let Some(past) = &mut self.past {
             past.played_ms = None;
         }
-        let ask = self.ask(Purpose::Compare);
+        let id = self.new_request(Purpose::Compare);
         let job = ReplayJob::Compare { demo };
-        vec![Effect::send(ToConductor::Replay { ask, job })]
+        vec![Effect::send(ToConductor::Replay { id, job })]
     }
 
     fn switch_bug(&mut self) -> Vec<Effect> {
@@ -448,11 +455,11 @@ impl State {
     /// Users usually save a recording right after the event that matters.
     fn show_recording(
         &mut self,
-        mut film: Vec<Frame>,
-        actions: &[Happening],
+        mut frames: Vec<Frame>,
+        actions: &[TimelineItem],
         real_ms: f64,
     ) -> Vec<Effect> {
-        let begin = film.first().map(|first| first.now);
+        let begin = frames.first().map(|first| first.now);
         let Some(begin) = begin else {
             return vec![Effect::send(ToConductor::EndWatch)];
         };
@@ -460,9 +467,9 @@ impl State {
         let pace = frame.as_ref().map(|frame| frame.pace.clone());
         let mut pace = pace.unwrap_or_default();
         pace.running = false;
-        pace.asked_permille = match self.has_scene() {
+        pace.requested_permille = match self.has_scene() {
             true => SCENE_SPEED,
-            false => USUAL_SPEED,
+            false => DEFAULT_SPEED,
         };
         let resumes = self.running();
         let own = LiveRun {
@@ -472,18 +479,18 @@ impl State {
             ring: std::mem::take(&mut self.ring),
             violation: self.violation.take(),
         };
-        self.load_history(&film, actions);
-        let mut last = film.pop().expect("there is a first frame");
+        self.load_history(&frames, actions);
+        let mut last = frames.pop().expect("there is a first frame");
         last.pace = pace;
         (self.selected, self.verdict) = (None, None);
-        self.inspector.forget();
+        self.inspector.clear();
         self.dock.viewport.follow();
         self.dock.viewport.hold(last.now);
         let length = last.now.since(begin);
         let width = self.window.stage.0 * 0.6;
         match self.has_scene() {
             true => self.dock.viewport.fit(length, width),
-            false => self.dock.viewport.enlarge(length, width),
+            false => self.dock.viewport.zoom_in_to_fit(length, width),
         }
         let last = Rc::new(last);
         self.frame = Some(last.clone());
@@ -495,7 +502,7 @@ impl State {
             speed: None,
             live: last,
             resumes,
-            asked: None,
+            pending_seek: None,
             next: None,
             own: Some(Box::new(own)),
         });
@@ -504,61 +511,61 @@ impl State {
     }
 
     /// Fills the timeline with the history of a run.
-    pub(super) fn load_history(&mut self, film: &[Frame], actions: &[Happening]) {
+    pub(super) fn load_history(&mut self, frames: &[Frame], actions: &[TimelineItem]) {
         let mut actions = actions.iter().peekable();
         let mut blocked = Vec::new();
-        for frame in film {
-            while let Some(Happening::Act { at, action, .. }) = actions
-                .next_if(|next| matches!(next, Happening::Act { at, .. } if *at <= frame.now))
+        for frame in frames {
+            while let Some(TimelineItem::Act { at, action, .. }) = actions
+                .next_if(|next| matches!(next, TimelineItem::Act { at, .. } if *at <= frame.now))
             {
-                self.feed.action(*at, action, &blocked);
+                self.feed.record_action(*at, action, &blocked);
                 if let Action::Block { ways } = action {
                     blocked.clone_from(ways);
                 }
             }
             blocked.clone_from(&frame.blocked);
-            self.feed.take(frame);
-            self.timeline.take(frame);
-            self.timeline.mark(&self.feed);
+            self.feed.record(frame);
+            self.timeline.record(frame);
+            self.timeline.add_marks(&self.feed);
         }
     }
 
     /// Stores a live frame in the background while a recording is shown. Otherwise returns the
     /// frame.
-    pub(crate) fn keep_own(&mut self, frame: Frame) -> Option<Frame> {
+    pub(crate) fn stash_live_frame(&mut self, frame: Frame) -> Option<Frame> {
         let own = self.past.as_mut().and_then(|past| past.own.as_mut());
         let Some(own) = own else {
             return Some(frame);
         };
-        own.feed.take(&frame);
-        own.timeline.take(&frame);
-        own.timeline.mark(&own.feed);
+        own.feed.record(&frame);
+        own.timeline.record(&frame);
+        own.timeline.add_marks(&own.feed);
         own.frame = Some(Rc::new(frame));
         None
     }
 
     /// The effect that sends a query about the shown moment, to a live store or to the replay
     /// worker.
-    pub(crate) fn query(&self, ask: AskId, query: Query) -> Effect {
+    pub(crate) fn query(&self, id: RequestId, query: Query) -> Effect {
         Effect::send(if self.past.is_some() {
-            let job = ReplayJob::Look(query);
-            ToConductor::Replay { ask, job }
+            let job = ReplayJob::Query(query);
+            ToConductor::Replay { id, job }
         } else {
-            ToConductor::Query { ask, query }
+            ToConductor::Query { id, query }
         })
     }
 
     /// Handles the result of a replay job.
-    pub(crate) fn replayed(
+    pub(crate) fn on_replay_result(
         &mut self,
-        ask: AskId,
+        id: RequestId,
         result: Result<ReplayResult, ReplayError>,
         real_ms: f64,
     ) -> Vec<Effect> {
         self.job_at = None;
-        match self.queries.get(&ask) {
-            Some(Purpose::Share) => self.shared(result),
-            Some(Purpose::Exercise) => self.saved_exercise(result),
+        match self.queries.get(&id) {
+            Some(Purpose::Share) => self.on_link_created(result),
+            Some(Purpose::Exercise) => self.on_exercise_saved(result),
             Some(Purpose::Compare) => match result.map(|result| result.compared) {
                 Ok(compared) if self.shown_bug.is_some() => {
                     let compared = compared.map(|compared| Comparison::new(*compared, self));
@@ -568,43 +575,43 @@ impl State {
                 Err(error) => self.notify(PageNotice::NoMoment(error)),
             },
             Some(Purpose::Branch) => {
-                self.queries.remove(&ask);
-                return self.forked(result);
+                self.queries.remove(&id);
+                return self.on_branch_created(result);
             }
-            Some(Purpose::Film) => {
-                self.queries.remove(&ask);
-                return self.watched(result, real_ms);
+            Some(Purpose::OpenRun) => {
+                self.queries.remove(&id);
+                return self.on_run_opened(result, real_ms);
             }
-            Some(Purpose::FilmAgain) => {
+            Some(Purpose::ReloadFrames) => {
                 if let Ok(result) = result {
-                    self.on_replayed_again(result);
+                    self.on_frames_reloaded(result);
                 }
             }
             Some(Purpose::Schedule) => {
-                self.queries.remove(&ask);
-                return self.found_schedule(result, real_ms);
+                self.queries.remove(&id);
+                return self.on_schedule_found(result, real_ms);
             }
             Some(Purpose::Scenario) => {
-                self.queries.remove(&ask);
-                return self.written(result);
+                self.queries.remove(&id);
+                return self.on_scenario_exported(result);
             }
-            Some(Purpose::Why) => self.explained(ask, result.map(|result| result.happenings)),
+            Some(Purpose::Why) => self.on_why_result(id, result.map(|result| result.happenings)),
             Some(Purpose::Moment) => {
-                self.queries.remove(&ask);
-                return self.arrived(ask, result, real_ms);
+                self.queries.remove(&id);
+                return self.on_seek_result(id, result, real_ms);
             }
             _ => {
                 if let Ok(Some(answer)) = result.map(|result| result.answer) {
-                    return self.answered(ask, answer);
+                    return self.on_query_result(id, answer);
                 }
             }
         }
-        self.queries.remove(&ask);
+        self.queries.remove(&id);
         Vec::new()
     }
 
     /// Shows a recording that was opened, or a notice if that failed.
-    pub(super) fn watched(
+    pub(super) fn on_run_opened(
         &mut self,
         result: Result<ReplayResult, ReplayError>,
         real_ms: f64,
@@ -620,18 +627,18 @@ impl State {
                 return vec![Effect::send(ToConductor::EndWatch)];
             }
         };
-        let mut effects = self.show_recording(result.film, &result.happenings, real_ms);
+        let mut effects = self.show_recording(result.frames, &result.happenings, real_ms);
         if let Some(moment) = result.frame {
             if let Some(past) = &mut self.past {
                 past.subject = Some(moment.now);
             }
             self.show_moment(*moment);
             self.selected = self.leader().map(|store| store.id);
-            self.frame_watched();
+            self.fit_watched_run();
             if let Some(at) = self.setup.options.at.take() {
                 effects.extend(self.go_to(Goal::Time(at)));
             }
-            if self.window.small && self.is_about_logs() {
+            if self.window.small && self.is_log_scene() {
                 self.dock.panel = Panel::Log;
             }
         }
@@ -646,10 +653,10 @@ impl State {
             open.run = result.test;
         }
         if let Some(bug) = self.shown_bug.clone().filter(|_| self.past.is_some()) {
-            effects.extend(self.begin_bug(&bug, &result.happenings, real_ms));
+            effects.extend(self.start_bug_run(&bug, &result.happenings, real_ms));
         }
         if self.past.is_some() && self.course.open.is_some() || self.has_live_servers() {
-            effects.extend(self.play_file(real_ms));
+            effects.extend(self.toggle_playback(real_ms));
         }
         if let Some(step) = self.failed_step() {
             effects.extend(self.go_to(Goal::Time(step)));
@@ -659,32 +666,38 @@ impl State {
     }
 
     /// Shows the requested moment, and requests the next one if another seek is queued.
-    fn arrived(
+    fn on_seek_result(
         &mut self,
-        ask: AskId,
+        id: RequestId,
         result: Result<ReplayResult, ReplayError>,
         real_ms: f64,
     ) -> Vec<Effect> {
-        let Some(past) = self.past.as_mut().filter(|past| past.asked == Some(ask)) else {
+        let Some(past) = self
+            .past
+            .as_mut()
+            .filter(|past| past.pending_seek == Some(id))
+        else {
             return Vec::new();
         };
-        past.asked = None;
+        past.pending_seek = None;
         let next = past.next.take();
         match result {
             Ok(result) => {
                 if let Some(frame) = result.frame {
-                    self.follow_servers(&frame, result.violation);
+                    self.on_server_frame(&frame, result.violation);
                     self.show_moment(*frame);
                     self.pause_watched();
                 }
                 let region = self.frame.as_ref().map(|frame| frame.region.id);
                 let next = next.zip(region);
-                let next = next.and_then(|(next, region)| self.ask_for_moment(next, region));
-                let plays_on = self.plays_past().then_some(Effect::PlayOn);
-                let next = next.or(plays_on).into_iter();
+                let next = next.and_then(|(next, region)| self.request_moment(next, region));
+                let advance = self
+                    .is_playing_recording()
+                    .then_some(Effect::AdvancePlayback);
+                let next = next.or(advance).into_iter();
                 next.chain(self.inspect(real_ms)).collect()
             }
-            Err(error) => self.on_no_moment(error, next),
+            Err(error) => self.on_seek_failed(error, next),
         }
     }
 
@@ -694,8 +707,8 @@ impl State {
             return;
         };
         frame.pace = past.live.pace.clone();
-        let speed = past.speed.unwrap_or(frame.pace.asked_permille);
-        frame.pace.asked_permille = speed;
+        let speed = past.speed.unwrap_or(frame.pace.requested_permille);
+        frame.pace.requested_permille = speed;
         if frame.now >= past.live.now && !is_live {
             past.played_ms = None;
         }
@@ -704,12 +717,12 @@ impl State {
         let end = past.live.now;
         self.dock
             .viewport
-            .keep_in_sight(frame.now, end, speed, self.window.stage.0);
+            .scroll_into_view(frame.now, end, speed, self.window.stage.0);
         self.frame = Some(Rc::new(frame));
     }
 
     /// Sends a *Why?* query.
-    fn ask_why(&mut self, topic: WhyTopic) -> Vec<Effect> {
+    fn request_why(&mut self, topic: WhyTopic) -> Vec<Effect> {
         let Some(region) = self.frame.as_ref().map(|frame| frame.region.id) else {
             return Vec::new();
         };
@@ -722,24 +735,28 @@ impl State {
             WhyTopic::Operation(_) | WhyTopic::NoLeader => None,
         };
         self.overlay = None;
-        let ask = self.ask(Purpose::Why);
+        let id = self.new_request(Purpose::Why);
         self.verdict = Some(Verdict::Why);
         self.why = Some(Why {
             topic,
             store: store.map(Box::new),
             reasons: None,
-            ask,
+            request_id: id,
         });
         let job = ReplayJob::Why {
             topic,
             region,
             is_live: self.past.is_none(),
         };
-        vec![Effect::send(ToConductor::Replay { ask, job })]
+        vec![Effect::send(ToConductor::Replay { id, job })]
     }
 
-    pub(crate) fn explained(&mut self, ask: AskId, result: Result<Vec<Happening>, ReplayError>) {
-        let Some(why) = self.why.as_mut().filter(|why| why.ask == ask) else {
+    pub(crate) fn on_why_result(
+        &mut self,
+        id: RequestId,
+        result: Result<Vec<TimelineItem>, ReplayError>,
+    ) {
+        let Some(why) = self.why.as_mut().filter(|why| why.request_id == id) else {
             return;
         };
         match result {

@@ -61,7 +61,7 @@ impl State {
     }
 
     /// The URL's options for how the cluster begins, overridden by the place that is restored.
-    pub(super) fn options_to_begin(&self) -> Options {
+    pub(super) fn start_options(&self) -> Options {
         let mut options = self.setup.options.clone();
         let Some(place) = &self.reload.pending else {
             return options;
@@ -100,7 +100,7 @@ impl State {
         let selected = place.selected.filter(|store| self.store(*store).is_some());
         if selected.is_some() && selected != self.selected {
             self.selected = selected;
-            self.inspector.forget();
+            self.inspector.clear();
         }
         // Another tab may have run or reset the cluster since.
         let is_same_run = is_same_instant(place.now, frame.now) && !self.is_opening_run();
@@ -142,8 +142,11 @@ impl State {
         let scene = self.host.scene.as_ref().filter(|_| self.is_exercise())?;
         // A replay would not continue the rest of the script.
         let is_scripted = self.host.part.is_some() && !scene.sequel.is_empty();
-        let is_busy =
-            self.job().is_some() || self.queries.values().any(|one| *one == Purpose::Exercise);
+        let is_busy = self.job().is_some()
+            || self
+                .queries
+                .values()
+                .any(|purpose| *purpose == Purpose::Exercise);
         let is_live = self.phase == Phase::Open && self.host.is_ready && self.past.is_none();
         if !is_live || is_busy || is_scripted && self.reload.exercise.is_none() {
             return None;
@@ -163,15 +166,15 @@ impl State {
         }
         self.reload.request = Some(request);
         self.reload.is_reached = self.host.is_reached;
-        let (ask, job) = (
-            self.ask(Purpose::Exercise),
+        let (id, job) = (
+            self.new_request(Purpose::Exercise),
             ReplayJob::Share { is_live: true },
         );
-        Some(Effect::send(ToConductor::Replay { ask, job }))
+        Some(Effect::send(ToConductor::Replay { id, job }))
     }
 
     /// Keeps the recording that [`State::save_exercise`] requested.
-    pub(super) fn saved_exercise(&mut self, result: Result<ReplayResult, ReplayError>) {
+    pub(super) fn on_exercise_saved(&mut self, result: Result<ReplayResult, ReplayError>) {
         // While another run is open, the replay worker answers about that one.
         if let Ok(result) = result
             && !self.is_opening_run()

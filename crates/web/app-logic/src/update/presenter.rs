@@ -10,26 +10,28 @@ use crate::state::{
 };
 
 impl State {
-    pub(crate) fn update_presenter(&mut self, wish: Present) -> Vec<Effect> {
-        if self.verdict == Some(Verdict::Why) && wish != Present::Leave {
+    pub(crate) fn update_presenter(&mut self, msg: Present) -> Vec<Effect> {
+        if self.verdict == Some(Verdict::Why) && msg != Present::Leave {
             self.verdict = None;
         }
         let now = self.frame.as_ref().map(|frame| frame.now);
         let now = now.unwrap_or_default();
         let (has_chapters, chapter) = (!self.files.chapters.is_empty(), self.files.chapter);
-        match wish {
+        match msg {
             Present::Chapter(nth) => self.open_chapter(nth),
-            Present::Next | Present::Before if has_chapters && self.is_opening_run() => Vec::new(),
-            Present::Next | Present::Before if has_chapters && !self.shows_recording() => {
+            Present::Next | Present::Previous if has_chapters && self.is_opening_run() => {
+                Vec::new()
+            }
+            Present::Next | Present::Previous if has_chapters && !self.shows_recording() => {
                 self.open_chapter(chapter)
             }
             Present::Enter | Present::Leave => {
-                let on = wish == Present::Enter;
+                let on = msg == Present::Enter;
                 self.presenter = Presenter { on, until: None };
                 self.overlay = None;
                 Vec::new()
             }
-            Present::Before => {
+            Present::Previous => {
                 let shown = self.lecture_steps().filter(|at| *at <= now).max();
                 let before = self.lecture_steps();
                 let before = before.filter(|at| shown.is_some_and(|shown| *at < shown));
@@ -78,8 +80,8 @@ mod tests {
     use super::*;
     use crate::{
         commands::{
-            shortcuts::{Focus, KeyPress, meaning},
-            tests::page,
+            shortcuts::{Focus, KeyPress, msg_for_key},
+            tests::open_page,
         },
         state::tests::frame,
         update::{Msg, TimeMsg},
@@ -93,18 +95,18 @@ mod tests {
             held: false,
             focus: Focus::Page,
         };
-        meaning(&press, state)
+        msg_for_key(&press, state)
     }
 
     /// A page in the presenter view, after a store was crashed and restarted.
-    fn lecture() -> State {
-        let mut state = page(frame(9_000));
+    fn presenting_page() -> State {
+        let mut state = open_page(frame(9_000));
         let store = StoreId::new(1);
         for (at, action) in [
             (2_000, Action::Crash { store }),
             (5_000, Action::Start { store }),
         ] {
-            state.feed.action(VirtualTime::new(at), &action, &[]);
+            state.feed.record_action(VirtualTime::new(at), &action, &[]);
         }
         state.update_presenter(Present::Enter);
         state
@@ -112,26 +114,28 @@ mod tests {
 
     #[test]
     fn page_up_seeks_to_previous_headline() {
-        let mut state = lecture();
+        let mut state = presenting_page();
         assert_eq!(
             press("PageUp", &state),
-            Some(Msg::Presenter(Present::Before))
+            Some(Msg::Presenter(Present::Previous))
         );
         assert_eq!(state.headline().map(|line| line.at.get()), Some(5_000));
-        state.update_presenter(Present::Before);
+        state.update_presenter(Present::Previous);
         assert!(state.past.is_some());
     }
 
     #[test]
     fn next_runs_until_new_headline() {
-        let mut state = lecture();
+        let mut state = presenting_page();
         let sent = state.update_presenter(Present::Next);
         assert_eq!(sent, [Effect::send(ToConductor::Run(Run::Play))]);
         assert_eq!(state.stop_at_headline(), []);
         let crash = Action::Crash {
             store: StoreId::new(2),
         };
-        state.feed.action(VirtualTime::new(9_500), &crash, &[]);
+        state
+            .feed
+            .record_action(VirtualTime::new(9_500), &crash, &[]);
         let sent = state.stop_at_headline();
         assert_eq!(sent, [Effect::send(ToConductor::Run(Run::Pause))]);
         assert_eq!(state.stop_at_headline(), []);
@@ -139,7 +143,7 @@ mod tests {
 
     #[test]
     fn presenter_keys_apply_only_in_presenter() {
-        let mut state = lecture();
+        let mut state = presenting_page();
         assert_eq!(press("b", &state), Some(Msg::Time(TimeMsg::PlayOrPause)));
         state.update_presenter(Present::Leave);
         assert_eq!(press("b", &state), None);

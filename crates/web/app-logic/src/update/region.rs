@@ -15,7 +15,7 @@ pub enum RegionMsg {
     /// Shows another region.
     Show(RegionId),
     /// Shows the next or the previous region in key order.
-    ShowBeside {
+    ShowAdjacent {
         /// Whether to show the next one.
         next: bool,
     },
@@ -31,9 +31,9 @@ impl State {
     pub(crate) fn update_region(&mut self, msg: RegionMsg) -> Vec<Effect> {
         match msg {
             RegionMsg::Show(region) => self.show_region(region),
-            RegionMsg::ShowBeside { next } => {
-                let beside = self.region_beside(next);
-                beside.map_or_else(Vec::new, |region| self.show_region(region))
+            RegionMsg::ShowAdjacent { next } => {
+                let adjacent = self.adjacent_region(next);
+                adjacent.map_or_else(Vec::new, |region| self.show_region(region))
             }
             RegionMsg::TypeKey(text) => {
                 self.forms.split_key = text;
@@ -48,18 +48,18 @@ impl State {
     }
 
     fn change_voters(&mut self) -> Vec<Effect> {
-        let Ok(action) = self.voters_changed() else {
+        let Ok(action) = self.change_voters_action() else {
             return Vec::new();
         };
         self.select_tool(Tool::Select);
-        let acted = self.act(action);
+        let action_effects = self.act(action);
         // The joint configuration lasts only until the next entry commits, which is too short to
         // see. Request the pause first, because time can pass between the two messages.
         let mut effects = self.run(Run::Until(Until {
             region: self.region().map(|region| region.id),
             ..UntilEvent::Members.anywhere()
         }));
-        effects.extend(acted);
+        effects.extend(action_effects);
         effects
     }
 
@@ -72,7 +72,7 @@ impl State {
         // The page's own cluster may have no such region.
         let is_own = !self.shows_recording();
         let show = is_own.then(|| Effect::send(ToConductor::Show(region)));
-        let here = self
+        let moment = self
             .frame
             .as_ref()
             .map(|frame| match self.shows_moment_before_reload() {
@@ -83,8 +83,8 @@ impl State {
                 }),
                 false => Goal::Time(frame.now),
             });
-        let again = here.filter(|_| self.past.is_some());
-        let again = again.and_then(|here| self.ask_for_moment(here, region));
-        show.into_iter().chain(again).collect()
+        let seek = moment.filter(|_| self.past.is_some());
+        let seek = seek.and_then(|moment| self.request_moment(moment, region));
+        show.into_iter().chain(seek).collect()
     }
 }

@@ -20,20 +20,20 @@ pub enum SearchMsg {
 }
 
 /// Minimum query length for the finder. A single letter matches half of all symptoms.
-const ASK_FROM: usize = 2;
+const MIN_QUERY_CHARS: usize = 2;
 
 impl State {
     pub(crate) fn update_search(&mut self, msg: SearchMsg, real_ms: f64) -> Vec<Effect> {
         match msg {
             SearchMsg::Type(text) => {
-                let asks = text.trim().chars().count() >= ASK_FROM;
+                let is_long_enough = text.trim().chars().count() >= MIN_QUERY_CHARS;
                 self.forms.search = Search {
                     text: text.clone(),
                     at: 0,
                 };
                 self.finder.text = text;
-                if asks {
-                    let mut effects = self.ask_finder();
+                if is_long_enough {
+                    let mut effects = self.query_finder();
                     effects.extend(self.fetch_lessons());
                     effects.extend(self.fetch_tests());
                     return effects;
@@ -43,7 +43,7 @@ impl State {
             SearchMsg::Lookup(text) => {
                 self.finder.text = text;
                 self.overlay = Some(Overlay::Finder);
-                return self.ask_finder();
+                return self.query_finder();
             }
             SearchMsg::Symptom(nth) => {
                 self.overlay = Some(Overlay::Finder);

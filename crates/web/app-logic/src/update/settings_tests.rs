@@ -2,7 +2,7 @@
 
 use protocol::{DiskKind, FromConductor, ToConductor};
 use types::{
-    action::{Acted, Action, Misuse},
+    action::{Action, ActionOutcome, Misuse},
     frame::Frame,
     settings::Settings,
 };
@@ -13,14 +13,14 @@ use crate::{
         PageNotice, Phase, State,
         appearance::{Lang, Theme},
         page::Overlay,
-        setup::{Setup, usual},
+        setup::{Setup, default_settings},
         tests::frame,
     },
     update::{ClusterMsg, Effect, Event, Msg, PageMsg},
 };
 
-fn page(address: &str) -> State {
-    let pairs = address
+fn page_at(url: &str) -> State {
+    let pairs = url
         .split('&')
         .filter_map(|pair| pair.split_once('='))
         .map(|(name, value)| (name.to_owned(), value.to_owned()));
@@ -31,11 +31,11 @@ fn receive(state: &mut State, message: FromConductor) -> Vec<Effect> {
     state.update(Event::Conductor(Box::new(message)), 0.0)
 }
 
-fn msg(state: &mut State, msg: Msg) -> Vec<Effect> {
+fn dispatch(state: &mut State, msg: Msg) -> Vec<Effect> {
     state.update(Event::Msg(msg), 0.0)
 }
 
-fn with(settings: Settings) -> Frame {
+fn frame_with(settings: Settings) -> Frame {
     Frame {
         settings,
         ..frame(1_000)
@@ -44,8 +44,8 @@ fn with(settings: Settings) -> Frame {
 
 /// A page opened at a URL. `resumed` is whether its cluster already existed, and `settings` are the
 /// cluster's.
-fn opened(address: &str, resumed: bool, settings: Settings) -> State {
-    let mut state = page(address);
+fn opened_page(url: &str, resumed: bool, settings: Settings) -> State {
+    let mut state = page_at(url);
     let cluster = state.setup.cluster.clone();
     let disks = DiskKind::IndexedDb;
     receive(
@@ -56,11 +56,14 @@ fn opened(address: &str, resumed: bool, settings: Settings) -> State {
             disks,
         },
     );
-    receive(&mut state, FromConductor::Frame(Box::new(with(settings))));
+    receive(
+        &mut state,
+        FromConductor::Frame(Box::new(frame_with(settings))),
+    );
     state
 }
 
-fn sets(effects: &[Effect]) -> Vec<(&str, u64)> {
+fn set_actions(effects: &[Effect]) -> Vec<(&str, u64)> {
     fn set(effect: &Effect) -> Option<(&str, u64)> {
         let Effect::Send(message) = effect else {
             return None;
@@ -76,18 +79,18 @@ fn sets(effects: &[Effect]) -> Vec<(&str, u64)> {
     effects.iter().filter_map(set).collect()
 }
 
-fn typed(state: &mut State, name: &str, text: &str) -> Vec<Effect> {
+fn type_setting(state: &mut State, name: &str, text: &str) -> Vec<Effect> {
     for end in 1..=text.len() {
         let part = text[..end].to_owned();
         assert_eq!(
-            msg(
+            dispatch(
                 state,
                 Msg::Cluster(ClusterMsg::EditSetting(name.to_owned(), part))
             ),
             []
         );
     }
-    msg(
+    dispatch(
         state,
         Msg::Cluster(ClusterMsg::ApplySetting(name.to_owned(), text.to_owned())),
     )
@@ -95,63 +98,70 @@ fn typed(state: &mut State, name: &str, text: &str) -> Vec<Effect> {
 
 #[test]
 fn live_setting_applies_on_blur() {
-    let mut state = opened("", false, usual());
-    msg(&mut state, Msg::Open(Overlay::Settings));
-    assert_eq!(typed(&mut state, "loss_permille", "2000"), []);
-    let effects = typed(&mut state, "loss_permille", "200");
-    assert_eq!(sets(&effects), [("loss_permille", 200)]);
+    let mut state = opened_page("", false, default_settings());
+    dispatch(&mut state, Msg::Open(Overlay::Settings));
+    assert_eq!(type_setting(&mut state, "loss_permille", "2000"), []);
+    let effects = type_setting(&mut state, "loss_permille", "200");
+    assert_eq!(set_actions(&effects), [("loss_permille", 200)]);
     // In the form of a new cluster, settings take effect only at its start.
-    msg(&mut state, Msg::Open(Overlay::NewCluster));
-    assert_eq!(typed(&mut state, "loss_permille", "300"), []);
+    dispatch(&mut state, Msg::Open(Overlay::NewCluster));
+    assert_eq!(type_setting(&mut state, "loss_permille", "300"), []);
 }
 
 #[test]
 fn range_applies_once_both_ends_are_valid() {
-    let mut state = opened("", false, usual());
-    msg(&mut state, Msg::Open(Overlay::Settings));
-    assert_eq!(typed(&mut state, "latency_ms_min", "50"), []);
+    let mut state = opened_page("", false, default_settings());
+    dispatch(&mut state, Msg::Open(Overlay::Settings));
+    assert_eq!(type_setting(&mut state, "latency_ms_min", "50"), []);
     assert!(state.form_settings().is_err());
-    let effects = typed(&mut state, "latency_ms_max", "80");
+    let effects = type_setting(&mut state, "latency_ms_max", "80");
     let both = [("latency_ms_max", 80), ("latency_ms_min", 50)];
-    assert_eq!(sets(&effects), both);
+    assert_eq!(set_actions(&effects), both);
 }
 
 #[test]
 fn form_shows_effective_value() {
-    let mut state = opened("", false, usual());
-    msg(&mut state, Msg::Open(Overlay::Settings));
+    let mut state = opened_page("", false, default_settings());
+    dispatch(&mut state, Msg::Open(Overlay::Settings));
     let shown = |state: &State| state.forms.settings.text("loss_permille", state.settings());
-    let effects = typed(&mut state, "loss_permille", "200");
+    let effects = type_setting(&mut state, "loss_permille", "200");
     assert_eq!(shown(&state), "200");
     // The setting was refused, so the old value is shown again.
     let [Effect::Send(message)] = &effects[..] else {
-        panic!("one action, not {effects:?}")
+        panic!("expected one action, got {effects:?}")
     };
-    let ToConductor::Act { ask, .. } = **message else {
-        panic!("{message:?} is no action")
+    let ToConductor::Act { id, .. } = **message else {
+        panic!("expected an action, got {message:?}")
     };
     let name = "loss_permille".to_owned();
     let result = Err(Misuse::NotLive { name });
-    receive(&mut state, FromConductor::Acted { ask, result });
+    receive(&mut state, FromConductor::Acted { id, result });
     assert_eq!((shown(&state), state.notices.len()), ("0".to_owned(), 1));
     // The setting was accepted, so the field shows the cluster's value again.
-    typed(&mut state, "loss_permille", "200");
-    let ask = state.pending_actions.last().expect("it was asked").ask;
-    let result = Ok(Acted::Done);
-    receive(&mut state, FromConductor::Acted { ask, result });
+    type_setting(&mut state, "loss_permille", "200");
+    let id = state
+        .pending_actions
+        .last()
+        .expect("action should be pending")
+        .request_id;
+    let result = Ok(ActionOutcome::Done);
+    receive(&mut state, FromConductor::Acted { id, result });
     for loss_permille in [200, 7] {
         let settings = Settings {
             loss_permille,
-            ..usual()
+            ..default_settings()
         };
-        receive(&mut state, FromConductor::Frame(Box::new(with(settings))));
+        receive(
+            &mut state,
+            FromConductor::Frame(Box::new(frame_with(settings))),
+        );
     }
     assert_eq!(shown(&state), "7");
 }
 
 #[test]
 fn existing_cluster_reports_ignored_url_settings() {
-    let address = "stores=3&preset=etcd";
+    let url = "stores=3&preset=etcd";
     let names = |state: &State| {
         let ignored_settings = state.ignored_settings();
         ignored_settings
@@ -159,91 +169,103 @@ fn existing_cluster_reports_ignored_url_settings() {
             .map(|(spec, _)| spec.name)
             .collect::<Vec<_>>()
     };
-    assert_eq!(names(&opened(address, true, usual())), ["stores", "preset"]);
-    let asked = page(address).setup.settings;
-    assert_eq!(names(&opened(address, true, asked)), Vec::<&str>::new());
-    assert_eq!(names(&opened(address, false, usual())), Vec::<&str>::new());
-    let embed = format!("{address}&embed=1");
-    assert_eq!(names(&opened(&embed, true, usual())), Vec::<&str>::new());
+    assert_eq!(
+        names(&opened_page(url, true, default_settings())),
+        ["stores", "preset"]
+    );
+    let from_url = page_at(url).setup.settings;
+    assert_eq!(names(&opened_page(url, true, from_url)), Vec::<&str>::new());
+    assert_eq!(
+        names(&opened_page(url, false, default_settings())),
+        Vec::<&str>::new()
+    );
+    let embed = format!("{url}&embed=1");
+    assert_eq!(
+        names(&opened_page(&embed, true, default_settings())),
+        Vec::<&str>::new()
+    );
 }
 
 #[test]
 fn reset_to_url_settings_requires_confirmation() {
-    let mut state = opened("stores=3&lang=zh", true, usual());
+    let mut state = opened_page("stores=3&lang=zh", true, default_settings());
     let first = state
-        .command(commands::RESET_AS_ASKED.command())
+        .command(commands::RESET_TO_URL.command())
         .availability
-        .expect("it is open");
-    assert_eq!(msg(&mut state, first), []);
+        .expect("command is available");
+    assert_eq!(dispatch(&mut state, first), []);
     assert_eq!(
         state.overlay,
-        Some(Overlay::Confirm(commands::RESET_AS_ASKED.command()))
+        Some(Overlay::Confirm(commands::RESET_TO_URL.command()))
     );
-    let effects = msg(&mut state, Msg::Confirm(commands::RESET_AS_ASKED.command()));
+    let effects = dispatch(&mut state, Msg::Confirm(commands::RESET_TO_URL.command()));
     let settings = Settings {
         stores: 3,
-        ..usual()
+        ..default_settings()
     };
-    let address = "?cluster=default&stores=3&lang=zh-CN".to_owned();
-    let renew = Effect::send(ToConductor::Renew {
+    let url = "?cluster=default&stores=3&lang=zh-CN".to_owned();
+    let reset = Effect::send(ToConductor::Reset {
         settings,
         is_paused: false,
     });
-    assert_eq!(effects, [renew, Effect::Address(address)]);
+    assert_eq!(effects, [reset, Effect::ReplaceUrl(url)]);
     assert_eq!(state.ignored_settings().len(), 0);
 }
 
 #[test]
 fn existing_cluster_can_be_kept_or_bypassed() {
-    let mut state = opened("stores=3", true, usual());
-    let go = msg(&mut state, Msg::Cluster(ClusterMsg::OpenBeside));
-    let beside = "?cluster=default-stores-3&stores=3".to_owned();
-    assert_eq!(go, [Effect::Go(beside)]);
-    let keep = msg(&mut state, Msg::Cluster(ClusterMsg::KeepSettings));
-    assert_eq!(keep, [Effect::Address("?cluster=default".to_owned())]);
+    let mut state = opened_page("stores=3", true, default_settings());
+    let go = dispatch(&mut state, Msg::Cluster(ClusterMsg::OpenAlternate));
+    let alternate = "?cluster=default-stores-3&stores=3".to_owned();
+    assert_eq!(go, [Effect::Navigate(alternate)]);
+    let keep = dispatch(&mut state, Msg::Cluster(ClusterMsg::KeepSettings));
+    assert_eq!(keep, [Effect::ReplaceUrl("?cluster=default".to_owned())]);
     assert_eq!(state.ignored_settings().len(), 0);
 }
 
 #[test]
 fn changed_setting_updates_url() {
-    let mut state = opened(
+    let mut state = opened_page(
         "loss_permille=10&stores=3",
         false,
-        page("loss_permille=10&stores=3").setup.settings,
+        page_at("loss_permille=10&stores=3").setup.settings,
     );
-    msg(&mut state, Msg::Open(Overlay::Settings));
-    let effects = typed(&mut state, "loss_permille", "20");
-    let address = "?cluster=default&stores=3&loss_permille=20".to_owned();
-    assert_eq!(effects.last(), Some(&Effect::Address(address)));
+    dispatch(&mut state, Msg::Open(Overlay::Settings));
+    let effects = type_setting(&mut state, "loss_permille", "20");
+    let url = "?cluster=default&stores=3&loss_permille=20".to_owned();
+    assert_eq!(effects.last(), Some(&Effect::ReplaceUrl(url)));
 }
 
 #[test]
 fn theme_and_language_survive_reload() {
-    let mut state = page("lang=zh&stores=3");
-    let chosen = msg(&mut state, Msg::Page(PageMsg::Lang(Lang::En)));
-    let address = "?cluster=default&stores=3&lang=en".to_owned();
-    assert_eq!(chosen, [Effect::Lang(Lang::En), Effect::Address(address)]);
-    let chosen = msg(&mut state, Msg::Page(PageMsg::Theme(Theme::Dark)));
+    let mut state = page_at("lang=zh&stores=3");
+    let chosen = dispatch(&mut state, Msg::Page(PageMsg::Lang(Lang::En)));
+    let url = "?cluster=default&stores=3&lang=en".to_owned();
+    assert_eq!(chosen, [Effect::Lang(Lang::En), Effect::ReplaceUrl(url)]);
+    let chosen = dispatch(&mut state, Msg::Page(PageMsg::Theme(Theme::Dark)));
     assert_eq!(chosen, [Effect::Theme(Theme::Dark)]);
 }
 
 #[test]
 fn plain_url_keeps_cluster_and_page_options() {
-    let mut state = page("cluster=lesson&stores=99&embed=1&lang=tlh&theme=dark");
+    let mut state = page_at("cluster=lesson&stores=99&embed=1&lang=tlh&theme=dark");
     assert_eq!(state.phase, Phase::BadUrl);
     let plain = "?cluster=lesson&embed=1&theme=dark".to_owned();
     assert_eq!(
-        msg(&mut state, Msg::Cluster(ClusterMsg::PlainAddress)),
-        [Effect::Go(plain)]
+        dispatch(&mut state, Msg::Cluster(ClusterMsg::OpenPlainUrl)),
+        [Effect::Navigate(plain)]
     );
 }
 
 #[test]
 fn tracking_parameter_is_reported_but_harmless() {
-    let mut state = page("utm_source=mail&stores=3");
-    assert_eq!(state.first(), [Effect::StartWorker]);
+    let mut state = page_at("utm_source=mail&stores=3");
+    assert_eq!(state.initial_effects(), [Effect::StartWorker]);
     let ignored = PageNotice::Ignored(vec!["utm_source".to_owned()]);
-    assert_eq!(state.notices.first().map(|told| &told.what), Some(&ignored));
+    assert_eq!(
+        state.notices.first().map(|notice| &notice.what),
+        Some(&ignored)
+    );
 }
 
 #[test]
@@ -251,12 +273,12 @@ fn changing_preset_resets_derived_settings() {
     let fixed = Settings {
         preset: types::raft::Preset::Mit6824,
         replicas: 5,
-        ..usual()
+        ..default_settings()
     };
-    let mut state = opened("cluster=x", true, fixed);
-    msg(&mut state, Msg::Open(Overlay::NewCluster));
+    let mut state = opened_page("cluster=x", true, fixed);
+    dispatch(&mut state, Msg::Open(Overlay::NewCluster));
     let mut choose = |name: &str, text: &str| {
-        msg(
+        dispatch(
             &mut state,
             Msg::Cluster(ClusterMsg::EditSetting(name.to_owned(), text.to_owned())),
         );

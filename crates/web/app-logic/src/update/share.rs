@@ -3,15 +3,15 @@
 
 use protocol::{
     ReplayError, ReplayJob, ReplayResult, ToConductor,
-    link::{LENGTH_MAX, fragment},
+    link::{MAX_LENGTH, fragment},
 };
 
 use super::Effect;
 use crate::state::{PageNotice, Purpose, State, page::Overlay};
 
 /// The URL fragment that encodes a run, or `None` if it is too long.
-pub(super) fn link(run: &[u8]) -> Option<String> {
-    Some(fragment(run)).filter(|link| link.len() <= LENGTH_MAX)
+pub(super) fn encode_link(run: &[u8]) -> Option<String> {
+    Some(fragment(run)).filter(|link| link.len() <= MAX_LENGTH)
 }
 
 impl State {
@@ -25,21 +25,24 @@ impl State {
         }
         // An older link would lead to another moment.
         self.queries.retain(|_, purpose| *purpose != Purpose::Share);
-        let ask = self.ask(Purpose::Share);
+        let id = self.new_request(Purpose::Share);
         let is_live = self.past.is_none();
         let job = ReplayJob::Share { is_live };
-        vec![Effect::send(ToConductor::Replay { ask, job })]
+        vec![Effect::send(ToConductor::Replay { id, job })]
     }
 
     /// Saves the run up to the moment that is shown as a scenario.
     pub(super) fn save_scenario(&mut self) -> Vec<Effect> {
-        let ask = self.ask(Purpose::Scenario);
+        let id = self.new_request(Purpose::Scenario);
         let is_live = self.past.is_none();
         let job = ReplayJob::Write { is_live };
-        vec![Effect::send(ToConductor::Replay { ask, job })]
+        vec![Effect::send(ToConductor::Replay { id, job })]
     }
 
-    pub(super) fn written(&mut self, result: Result<ReplayResult, ReplayError>) -> Vec<Effect> {
+    pub(super) fn on_scenario_exported(
+        &mut self,
+        result: Result<ReplayResult, ReplayError>,
+    ) -> Vec<Effect> {
         match result {
             Ok(result) => {
                 let name = format!("{}.toml", self.setup.cluster.as_str());
@@ -53,12 +56,12 @@ impl State {
         }
     }
 
-    pub(crate) fn shared(&mut self, result: Result<ReplayResult, ReplayError>) {
+    pub(crate) fn on_link_created(&mut self, result: Result<ReplayResult, ReplayError>) {
         // The user may have closed the dialog, or opened another one.
         if self.overlay != Some(Overlay::Share) {
             return;
         }
-        match result.map(|result| link(&result.link)) {
+        match result.map(|result| encode_link(&result.link)) {
             Ok(Some(link)) => self.share.link = Some(link),
             Ok(None) => {
                 self.overlay = None;

@@ -1,6 +1,6 @@
 //! Updates which store is selected, and what the inspector shows of it.
 
-use types::{action::Action, frame::Life, id::StoreId};
+use types::{action::Action, frame::ProcessStatus, id::StoreId};
 
 use super::Effect;
 use crate::state::{
@@ -35,10 +35,15 @@ impl State {
         match msg {
             StoreMsg::Select(store) => self.select(store, real_ms),
             StoreMsg::CrashOrStart(store) => match self.process_state(store) {
-                Some(Life::Crashed | Life::Stopped(_)) => self.act(Action::Start { store }),
-                Some(Life::Starting | Life::Up | Life::Late | Life::Paused) => {
-                    self.act(Action::Crash { store })
+                Some(ProcessStatus::Crashed | ProcessStatus::Stopped(_)) => {
+                    self.act(Action::Start { store })
                 }
+                Some(
+                    ProcessStatus::Starting
+                    | ProcessStatus::Up
+                    | ProcessStatus::Late
+                    | ProcessStatus::Paused,
+                ) => self.act(Action::Crash { store }),
                 None => Vec::new(),
             },
             StoreMsg::InjectBug(store, name) => self.act(Action::Rule { store, name }),
@@ -84,7 +89,7 @@ impl State {
             }
             (Tool::Select, Some(store)) => {
                 if self.selected != Some(store) {
-                    self.inspector.forget();
+                    self.inspector.clear();
                     self.inspector.open(self.inspector.tab);
                 }
                 self.selected = Some(store);
@@ -111,17 +116,17 @@ impl State {
         if !shown || self.phase != Phase::Open {
             return Vec::new();
         }
-        let lives = |life: &Life| u64::from(is_alive(life));
-        let life = self
+        let alive = |status: &ProcessStatus| u64::from(is_alive(status));
+        let process = self
             .store(store)
-            .map_or(0, |store| 2 * store.incarnation.get() + lives(&store.life));
-        let seen = (frame.event, life);
-        let due = self.inspector.due(store, seen, real_ms);
-        let ask = |query| {
-            let ask = self.ask(Purpose::Inspect);
-            self.inspector.asked(ask);
-            self.query(ask, query)
+            .map_or(0, |store| 2 * store.incarnation.get() + alive(&store.life));
+        let version = (frame.event, process);
+        let due = self.inspector.due_queries(store, version, real_ms);
+        let send = |query| {
+            let id = self.new_request(Purpose::Inspect);
+            self.inspector.track_request(id);
+            self.query(id, query)
         };
-        due.into_iter().map(ask).collect()
+        due.into_iter().map(send).collect()
     }
 }

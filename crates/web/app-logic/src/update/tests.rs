@@ -7,7 +7,7 @@ use types::{
     action::{Action, Misuse},
     disk::DiskImage,
     export,
-    frame::{Frame, Life},
+    frame::{Frame, ProcessStatus},
     id::{RegionId, StoreId},
     raft::{LogIndex, Role, Term},
     time::VirtualTime,
@@ -31,7 +31,7 @@ use crate::{
     },
 };
 
-fn page() -> State {
+fn new_page() -> State {
     State::new(Setup::default(), Theme::Auto, Lang::En)
 }
 
@@ -39,12 +39,12 @@ fn receive(state: &mut State, message: FromConductor) -> Vec<Effect> {
     state.update(Event::Conductor(Box::new(message)), 0.0)
 }
 
-fn msg(state: &mut State, msg: Msg) -> Vec<Effect> {
+fn dispatch(state: &mut State, msg: Msg) -> Vec<Effect> {
     state.update(Event::Msg(msg), 0.0)
 }
 
-fn opened() -> State {
-    let mut state = page();
+fn opened_page() -> State {
+    let mut state = new_page();
     let cluster = state.setup.cluster.clone();
     receive(
         &mut state,
@@ -54,15 +54,15 @@ fn opened() -> State {
             disks: DiskKind::IndexedDb,
         },
     );
-    show(&mut state, frame(1_000));
+    receive_frame(&mut state, frame(1_000));
     state
 }
 
-fn show(state: &mut State, frame: Frame) -> Vec<Effect> {
+fn receive_frame(state: &mut State, frame: Frame) -> Vec<Effect> {
     receive(state, FromConductor::Frame(Box::new(frame)))
 }
 
-fn sent(effects: &[Effect]) -> Vec<&ToConductor> {
+fn sent_messages(effects: &[Effect]) -> Vec<&ToConductor> {
     effects
         .iter()
         .filter_map(|effect| match effect {
@@ -73,7 +73,7 @@ fn sent(effects: &[Effect]) -> Vec<&ToConductor> {
 }
 
 fn action(effects: &[Effect]) -> Option<&Action> {
-    match sent(effects)[..] {
+    match sent_messages(effects)[..] {
         [ToConductor::Act { action, .. }] => Some(action),
         _ => None,
     }
@@ -81,12 +81,12 @@ fn action(effects: &[Effect]) -> Option<&Action> {
 
 #[test]
 fn cluster_opens_after_hello() {
-    let mut state = page();
-    assert_eq!(state.first(), [Effect::StartWorker]);
+    let mut state = new_page();
+    assert_eq!(state.initial_effects(), [Effect::StartWorker]);
     let build = BUILD.to_owned();
     let effects = receive(&mut state, FromConductor::Hello { build });
     assert!(matches!(
-        sent(&effects)[..],
+        sent_messages(&effects)[..],
         [ToConductor::Open {
             take_over: false,
             ..
@@ -97,7 +97,7 @@ fn cluster_opens_after_hello() {
 
 #[test]
 fn worker_of_other_build_is_stopped() {
-    let mut state = page();
+    let mut state = new_page();
     let build = "another".to_owned();
     let effects = receive(&mut state, FromConductor::Hello { build });
     assert_eq!(effects, [Effect::StopWorker]);
@@ -109,24 +109,24 @@ fn invalid_url_starts_nothing() {
     let setup = Setup::from_pairs([("stores".to_owned(), "99".to_owned())]);
     let mut state = State::new(setup, Theme::Auto, Lang::En);
     assert_eq!(state.phase, Phase::BadUrl);
-    assert_eq!(state.first(), [Effect::StopWorker]);
+    assert_eq!(state.initial_effects(), [Effect::StopWorker]);
     assert_eq!(state.update(Event::Restored, 0.0), []);
 }
 
 #[test]
 fn cluster_open_elsewhere_can_be_taken_over() {
-    let mut state = page();
+    let mut state = new_page();
     receive(&mut state, FromConductor::OpenElsewhere);
     assert_eq!(state.phase, Phase::Elsewhere);
-    let effects = msg(&mut state, Msg::Cluster(ClusterMsg::TakeOver));
+    let effects = dispatch(&mut state, Msg::Cluster(ClusterMsg::TakeOver));
     assert!(matches!(
-        sent(&effects)[..],
+        sent_messages(&effects)[..],
         [ToConductor::Open {
             take_over: true,
             ..
         }]
     ));
-    let mut other = opened();
+    let mut other = opened_page();
     assert_eq!(
         receive(&mut other, FromConductor::TakenOver),
         [Effect::StopWorker]
@@ -135,13 +135,13 @@ fn cluster_open_elsewhere_can_be_taken_over() {
 
 #[test]
 fn conductor_panic_is_shown_and_restartable() {
-    let mut state = opened();
-    let message = "planted".to_owned();
+    let mut state = opened_page();
+    let message = "injected".to_owned();
     receive(&mut state, FromConductor::Fatal { message });
     state.update(Event::Died("unreachable".to_owned()), 0.0);
-    assert_eq!(state.phase, Phase::Died("planted".to_owned()));
+    assert_eq!(state.phase, Phase::Died("injected".to_owned()));
     assert_eq!(
-        msg(&mut state, Msg::Cluster(ClusterMsg::Restart)),
+        dispatch(&mut state, Msg::Cluster(ClusterMsg::Restart)),
         [Effect::StartWorker]
     );
     assert_eq!(state.phase, Phase::Booting);
@@ -149,68 +149,71 @@ fn conductor_panic_is_shown_and_restartable() {
 
 #[test]
 fn play_toggle_follows_frame() {
-    let mut state = opened();
-    let effects = msg(&mut state, Msg::Time(TimeMsg::PlayOrPause));
-    assert_eq!(sent(&effects), [&ToConductor::Run(Run::Pause)]);
+    let mut state = opened_page();
+    let effects = dispatch(&mut state, Msg::Time(TimeMsg::PlayOrPause));
+    assert_eq!(sent_messages(&effects), [&ToConductor::Run(Run::Pause)]);
     let mut paused = frame(2_000);
     paused.pace.running = false;
-    show(&mut state, paused);
-    let effects = msg(&mut state, Msg::Time(TimeMsg::PlayOrPause));
-    assert_eq!(sent(&effects), [&ToConductor::Run(Run::Play)]);
+    receive_frame(&mut state, paused);
+    let effects = dispatch(&mut state, Msg::Time(TimeMsg::PlayOrPause));
+    assert_eq!(sent_messages(&effects), [&ToConductor::Run(Run::Play)]);
 }
 
 #[test]
 fn rapid_speed_commands_accumulate() {
-    let mut state = opened();
-    for (person_, run) in [
+    let mut state = opened_page();
+    for (msg, run) in [
         (Msg::Time(TimeMsg::PlayOrPause), Run::Pause),
         (Msg::Time(TimeMsg::PlayOrPause), Run::Play),
         (Msg::Time(TimeMsg::Faster), Run::Speed(4_000)),
         (Msg::Time(TimeMsg::Faster), Run::Speed(10_000)),
         (Msg::Time(TimeMsg::NextSpeed), Run::Speed(10)),
     ] {
-        let effects = msg(&mut state, person_);
-        assert_eq!(sent(&effects), [&ToConductor::Run(run)]);
+        let effects = dispatch(&mut state, msg);
+        assert_eq!(sent_messages(&effects), [&ToConductor::Run(run)]);
     }
     // The conductor's frames override what the page expected.
     for _ in 0..2 {
-        show(&mut state, frame(2_000));
+        receive_frame(&mut state, frame(2_000));
     }
     assert_eq!((state.running(), state.speed()), (true, 1_000));
 }
 
 #[test]
 fn speed_is_clamped() {
-    let mut state = opened();
+    let mut state = opened_page();
     let mut fast = frame(2_000);
-    fast.pace.asked_permille = 10_000;
-    show(&mut state, fast);
-    assert_eq!(msg(&mut state, Msg::Time(TimeMsg::Faster)), []);
-    let effects = msg(&mut state, Msg::Time(TimeMsg::Slower));
-    assert_eq!(sent(&effects), [&ToConductor::Run(Run::Speed(4_000))]);
+    fast.pace.requested_permille = 10_000;
+    receive_frame(&mut state, fast);
+    assert_eq!(dispatch(&mut state, Msg::Time(TimeMsg::Faster)), []);
+    let effects = dispatch(&mut state, Msg::Time(TimeMsg::Slower));
+    assert_eq!(
+        sent_messages(&effects),
+        [&ToConductor::Run(Run::Speed(4_000))]
+    );
 }
 
 #[test]
 fn partition_separates_selected_stores() {
-    let mut state = opened();
-    msg(
+    let mut state = opened_page();
+    dispatch(
         &mut state,
         Msg::Network(NetworkMsg::SelectTool(Tool::Partition)),
     );
     assert_eq!(
-        msg(
+        dispatch(
             &mut state,
             Msg::Network(NetworkMsg::Partition { one_way: false })
         ),
         []
     );
     for store in [4, 5, 3, 3] {
-        msg(
+        dispatch(
             &mut state,
             Msg::Store(StoreMsg::Select(Some(StoreId::new(store)))),
         );
     }
-    let effects = msg(
+    let effects = dispatch(
         &mut state,
         Msg::Network(NetworkMsg::Partition { one_way: false }),
     );
@@ -228,32 +231,32 @@ fn partition_separates_selected_stores() {
 #[test]
 fn crash_or_start_toggles_store() {
     let store = StoreId::new(2);
-    let mut state = opened();
-    let effects = msg(&mut state, Msg::Store(StoreMsg::CrashOrStart(store)));
+    let mut state = opened_page();
+    let effects = dispatch(&mut state, Msg::Store(StoreMsg::CrashOrStart(store)));
     assert_eq!(action(&effects), Some(&Action::Crash { store }));
     let mut down = frame(2_000);
-    down.stores[1].life = Life::Crashed;
-    show(&mut state, down);
-    let effects = msg(&mut state, Msg::Store(StoreMsg::CrashOrStart(store)));
+    down.stores[1].life = ProcessStatus::Crashed;
+    receive_frame(&mut state, down);
+    let effects = dispatch(&mut state, Msg::Store(StoreMsg::CrashOrStart(store)));
     assert_eq!(action(&effects), Some(&Action::Start { store }));
 }
 
 #[test]
 fn rejected_command_shows_error_in_form() {
-    let mut state = opened();
-    msg(
+    let mut state = opened_page();
+    dispatch(
         &mut state,
         Msg::Client(ClientMsg::Edit(Field::Value, "1".to_owned())),
     );
-    let effects = msg(&mut state, Msg::Client(ClientMsg::Submit(CommandKind::Put)));
-    let [ToConductor::Act { ask, .. }] = sent(&effects)[..] else {
-        panic!("one action, not {effects:?}");
+    let effects = dispatch(&mut state, Msg::Client(ClientMsg::Submit(CommandKind::Put)));
+    let [ToConductor::Act { id, .. }] = sent_messages(&effects)[..] else {
+        panic!("expected one action, got {effects:?}");
     };
-    let (ask, result) = (*ask, Err(Misuse::EmptyKey));
-    receive(&mut state, FromConductor::Acted { ask, result });
+    let (id, result) = (*id, Err(Misuse::EmptyKey));
+    receive(&mut state, FromConductor::Acted { id, result });
     assert_eq!(state.client.error, Some(Misuse::EmptyKey));
     assert_eq!(state.notices.len(), 0);
-    msg(
+    dispatch(
         &mut state,
         Msg::Client(ClientMsg::Edit(Field::Key, "k".to_owned())),
     );
@@ -262,60 +265,60 @@ fn rejected_command_shows_error_in_form() {
 
 #[test]
 fn inspector_selects_leader_and_polls_when_idle() {
-    let mut state = opened();
+    let mut state = opened_page();
     assert_eq!(state.selected, Some(StoreId::new(1)));
     state.overlay = Some(Overlay::StoreMenu(StoreId::new(1), 0.0, 0.0));
     let effects = state.update(Event::Msg(Msg::Store(StoreMsg::Tab(Tab::Storage))), 5_000.0);
     assert_eq!(state.overlay, None);
-    let queries: Vec<_> = sent(&effects)
+    let queries: Vec<_> = sent_messages(&effects)
         .into_iter()
         .map(|message| match message {
-            ToConductor::Query { ask, query } => (*ask, *query),
-            other => panic!("{other:?} is no question"),
+            ToConductor::Query { id, query } => (*id, *query),
+            other => panic!("expected a query, got {other:?}"),
         })
         .collect();
     let store = StoreId::new(1);
     assert_eq!(queries[0].1, Query::Store(store));
     assert_eq!(queries[1].1, Query::Rows(store));
-    for (ask, _) in queries {
-        let result: Result<Answer, _> = Err(QueryError::Silent { store });
-        receive(&mut state, FromConductor::Answer { ask, result });
+    for (id, _) in queries {
+        let result: Result<Answer, _> = Err(QueryError::Unresponsive { store });
+        receive(&mut state, FromConductor::Answer { id, result });
     }
-    assert_eq!(state.inspector.silent, None, "it runs and is busy");
+    assert_eq!(state.inspector.error, None, "a busy store is not an error");
     assert_eq!(state.update(Event::Tick, 5_300.0), []);
-    assert_eq!(sent(&state.update(Event::Tick, 6_100.0)).len(), 2);
+    assert_eq!(sent_messages(&state.update(Event::Tick, 6_100.0)).len(), 2);
 }
 
 #[test]
 fn new_cluster_keeps_or_replaces_current() {
-    let mut state = opened();
-    msg(&mut state, Msg::Open(Overlay::NewCluster));
+    let mut state = opened_page();
+    dispatch(&mut state, Msg::Open(Overlay::NewCluster));
     let stores = |count: &str| {
         Msg::Cluster(ClusterMsg::EditSetting(
             "stores".to_owned(),
             count.to_owned(),
         ))
     };
-    msg(&mut state, stores("12"));
-    assert_eq!(msg(&mut state, Msg::Cluster(ClusterMsg::Start)), []);
-    msg(&mut state, stores("7"));
-    let address = "?cluster=new&stores=7&scheduler=off".to_owned();
+    dispatch(&mut state, stores("12"));
+    assert_eq!(dispatch(&mut state, Msg::Cluster(ClusterMsg::Start)), []);
+    dispatch(&mut state, stores("7"));
+    let url = "?cluster=new&stores=7&scheduler=off".to_owned();
     assert_eq!(
-        msg(&mut state, Msg::Cluster(ClusterMsg::Start)),
-        [Effect::Go(address)]
+        dispatch(&mut state, Msg::Cluster(ClusterMsg::Start)),
+        [Effect::Navigate(url)]
     );
     let name = Msg::Cluster(ClusterMsg::Name("exam".to_owned()));
-    msg(&mut state, name);
-    let address = "?cluster=exam&stores=7&scheduler=off&new=1".to_owned();
+    dispatch(&mut state, name);
+    let url = "?cluster=exam&stores=7&scheduler=off&new=1".to_owned();
     assert_eq!(
-        msg(&mut state, Msg::Cluster(ClusterMsg::Start)),
-        [Effect::Go(address)]
+        dispatch(&mut state, Msg::Cluster(ClusterMsg::Start)),
+        [Effect::Navigate(url)]
     );
-    msg(&mut state, Msg::Cluster(ClusterMsg::KeepCurrent(false)));
-    let effects = msg(&mut state, Msg::Cluster(ClusterMsg::Start));
+    dispatch(&mut state, Msg::Cluster(ClusterMsg::KeepCurrent(false)));
+    let effects = dispatch(&mut state, Msg::Cluster(ClusterMsg::Start));
     assert!(matches!(
-        sent(&effects)[..],
-        [ToConductor::Renew { settings, .. }] if settings.stores == 7
+        sent_messages(&effects)[..],
+        [ToConductor::Reset { settings, .. }] if settings.stores == 7
     ));
 }
 
@@ -324,7 +327,7 @@ fn url_gets_generated_cluster_name() {
     let open = |query: &str, named: &str, resumed: bool| {
         let pairs = query.split('&').filter_map(|pair| pair.split_once('='));
         let pairs = pairs.map(|(name, value)| (name.to_owned(), value.to_owned()));
-        let mut state = page();
+        let mut state = new_page();
         state.setup = Setup::from_pairs(pairs);
         let message = FromConductor::Opened {
             cluster: ClusterName::try_from(named.to_owned()).expect("a name"),
@@ -334,11 +337,11 @@ fn url_gets_generated_cluster_name() {
         let effects = receive(&mut state, message);
         (effects, state.setup.is_new)
     };
-    let url = |text: &str| vec![Effect::Address(text.to_owned())];
+    let url = |text: &str| vec![Effect::ReplaceUrl(text.to_owned())];
     let chosen = open("cluster=new&stores=3", "cluster-4", false);
     assert_eq!(chosen, (url("?cluster=cluster-4&stores=3"), false));
-    let made = open("cluster=exam&new=1", "exam", false);
-    assert_eq!(made, (url("?cluster=exam"), false));
+    let created = open("cluster=exam&new=1", "exam", false);
+    assert_eq!(created, (url("?cluster=exam"), false));
     // The banner asks what to do.
     assert_eq!(open("cluster=exam&new=1", "exam", true), (Vec::new(), true));
     assert_eq!(open("cluster=exam", "exam", true), (Vec::new(), false));
@@ -346,14 +349,14 @@ fn url_gets_generated_cluster_name() {
 
 #[test]
 fn small_layout_tab_closes_verdict() {
-    let mut state = opened();
+    let mut state = opened_page();
     for small in [false, true] {
         state.window.small = small;
-        msg(
+        dispatch(
             &mut state,
             Msg::Page(PageMsg::ShowVerdict(Some(Verdict::History))),
         );
-        msg(&mut state, Msg::Dock(DockMsg::Panel(Panel::Client)));
+        dispatch(&mut state, Msg::Dock(DockMsg::Panel(Panel::Client)));
         let card = (!small).then_some(Verdict::History);
         assert_eq!((state.verdict, state.dock.panel), (card, Panel::Client));
     }
@@ -361,37 +364,37 @@ fn small_layout_tab_closes_verdict() {
 
 #[test]
 fn files_are_named_after_the_cluster() {
-    let mut state = opened();
-    let effects = msg(&mut state, Msg::Cluster(ClusterMsg::SaveRecording));
-    let [ToConductor::Query { ask, query }] = sent(&effects)[..] else {
-        panic!("one question, not {effects:?}");
+    let mut state = opened_page();
+    let effects = dispatch(&mut state, Msg::Cluster(ClusterMsg::SaveRecording));
+    let [ToConductor::Query { id, query }] = sent_messages(&effects)[..] else {
+        panic!("expected one query, got {effects:?}");
     };
     assert_eq!(*query, Query::Recording);
-    let (ask, result) = (*ask, Ok(Answer::Recording(vec![1, 2])));
-    let effects = receive(&mut state, FromConductor::Answer { ask, result });
+    let (id, result) = (*id, Ok(Answer::Recording(vec![1, 2])));
+    let effects = receive(&mut state, FromConductor::Answer { id, result });
     let (name, bytes) = ("default.raftrec".to_owned(), vec![1, 2]);
     assert_eq!(effects, [Effect::Save { name, bytes }]);
 }
 
 #[test]
 fn downloaded_disks_decode() {
-    let mut state = opened();
-    let effects = msg(&mut state, Msg::Cluster(ClusterMsg::SaveDisks));
-    let [ToConductor::Query { ask, .. }] = sent(&effects)[..] else {
-        panic!("one question, not {effects:?}");
+    let mut state = opened_page();
+    let effects = dispatch(&mut state, Msg::Cluster(ClusterMsg::SaveDisks));
+    let [ToConductor::Query { id, .. }] = sent_messages(&effects)[..] else {
+        panic!("expected one query, got {effects:?}");
     };
     let disks = vec![(StoreId::new(1), DiskImage::default())];
-    let (ask, result) = (*ask, Ok(Answer::Disks(disks.clone())));
-    let effects = receive(&mut state, FromConductor::Answer { ask, result });
+    let (id, result) = (*id, Ok(Answer::Disks(disks.clone())));
+    let effects = receive(&mut state, FromConductor::Answer { id, result });
     let [Effect::Save { bytes, .. }] = &effects[..] else {
-        panic!("one file, not {effects:?}");
+        panic!("expected one file, got {effects:?}");
     };
     assert_eq!(export::decode(bytes), Ok(disks));
 }
 
 #[test]
 fn restored_page_starts_new_conductor() {
-    let mut state = opened();
+    let mut state = opened_page();
     assert_eq!(state.update(Event::Hidden, 0.0), [Effect::StopWorker]);
     assert_eq!(state.update(Event::Restored, 0.0), [Effect::StartWorker]);
 }
@@ -399,7 +402,7 @@ fn restored_page_starts_new_conductor() {
 #[test]
 fn repair_shortens_default_store_down_timeout() {
     let settings = |state: &mut State| -> Vec<(String, u64)> {
-        let effects = msg(state, Msg::Run(commands::REPAIR.command()));
+        let effects = dispatch(state, Msg::Run(commands::REPAIR.command()));
         let set = |message| match message {
             &ToConductor::Act {
                 action: Action::Set { ref name, value },
@@ -407,49 +410,53 @@ fn repair_shortens_default_store_down_timeout() {
             } => (name.clone(), value),
             other => panic!("{other:?}"),
         };
-        sent(&effects).into_iter().map(set).collect()
+        sent_messages(&effects).into_iter().map(set).collect()
     };
     let repair = |on| ("repair".to_owned(), on);
-    let mut usual = frame(1_000);
-    usual.scheduler = Some(Life::Up);
-    let mut chosen = usual.clone();
+    let mut defaults = frame(1_000);
+    defaults.scheduler = Some(ProcessStatus::Up);
+    let mut chosen = defaults.clone();
     chosen.settings.store_down_ms = 60_000;
-    let mut state = opened();
-    show(&mut state, usual);
+    let mut state = opened_page();
+    receive_frame(&mut state, defaults);
     let sooner = ("store_down_ms".to_owned(), 10_000);
     assert_eq!(settings(&mut state), [sooner, repair(1)]);
     assert_eq!(settings(&mut state), [repair(0)]);
-    let mut state = opened();
-    show(&mut state, chosen);
+    let mut state = opened_page();
+    receive_frame(&mut state, chosen);
     assert_eq!(settings(&mut state), [repair(1)]);
 }
 
 #[test]
 fn lateness_is_shown_after_delay() {
-    let mut state = opened();
+    let mut state = opened_page();
     let mut late = frame(2_000);
-    late.stores[1].life = Life::Late;
-    let mut seen = |frame: &Frame, real_ms: f64| {
+    late.stores[1].life = ProcessStatus::Late;
+    let mut state_after = |frame: &Frame, real_ms: f64| {
         let message = FromConductor::Frame(Box::new(frame.clone()));
         state.update(Event::Conductor(Box::new(message)), real_ms);
         state.process_state(StoreId::new(2))
     };
-    for (at, life) in [(0.0, Life::Up), (900.0, Life::Up), (1_100.0, Life::Late)] {
-        assert_eq!(seen(&late, at), Some(life), "after {at} ms");
+    for (at, status) in [
+        (0.0, ProcessStatus::Up),
+        (900.0, ProcessStatus::Up),
+        (1_100.0, ProcessStatus::Late),
+    ] {
+        assert_eq!(state_after(&late, at), Some(status), "after {at} ms");
     }
-    assert_eq!(seen(&frame(2_000), 1_200.0), Some(Life::Up));
-    assert_eq!(seen(&late, 1_300.0), Some(Life::Up));
+    assert_eq!(state_after(&frame(2_000), 1_200.0), Some(ProcessStatus::Up));
+    assert_eq!(state_after(&late, 1_300.0), Some(ProcessStatus::Up));
 }
 
 #[test]
 fn feed_reports_lateness_past_election_timeout() {
-    let mut state = opened();
+    let mut state = opened_page();
     let lateness = |state: &State| {
         let lines = state.feed.lines.iter();
         let late = lines.filter(|line| matches!(line.what, What::Late(_)));
         late.map(|line| line.at.get()).collect::<Vec<_>>()
     };
-    for (now_ms, is_late, told) in [
+    for (now_ms, is_late, expected) in [
         (1_000, true, vec![]),
         (1_400, false, vec![]),
         (2_000, true, vec![]),
@@ -462,16 +469,16 @@ fn feed_reports_lateness_past_election_timeout() {
     ] {
         let mut frame = frame(now_ms * 1_000);
         if is_late {
-            frame.stores[0].life = Life::Late;
+            frame.stores[0].life = ProcessStatus::Late;
         }
-        show(&mut state, frame);
-        assert_eq!(lateness(&state), told, "at {now_ms} ms");
+        receive_frame(&mut state, frame);
+        assert_eq!(lateness(&state), expected, "at {now_ms} ms");
     }
 }
 
 #[test]
 fn violation_banner_outlives_verdict() {
-    let mut state = opened();
+    let mut state = opened_page();
     let violation = Violation {
         invariant: Invariant::ElectionSafety,
         store: StoreId::new(1),
@@ -488,29 +495,29 @@ fn violation_banner_outlives_verdict() {
     receive(&mut state, FromConductor::Violated(violation.into()));
     let mut stopped = frame(2_000);
     stopped.pace.running = false;
-    show(&mut state, stopped.clone());
-    msg(
+    receive_frame(&mut state, stopped.clone());
+    dispatch(
         &mut state,
         Msg::Store(StoreMsg::Select(Some(StoreId::new(2)))),
     );
     assert_eq!(state.verdict, None);
-    assert!(state.stopped_by().is_some());
+    assert!(state.pausing_violation().is_some());
     // Another action paused it later.
     stopped.now = VirtualTime::new(3_000);
-    show(&mut state, stopped);
-    assert_eq!(state.stopped_by(), None);
+    receive_frame(&mut state, stopped);
+    assert_eq!(state.pausing_violation(), None);
 }
 
 #[test]
 fn leaderless_warning_is_hidden_in_lessons() {
-    let mut state = opened();
+    let mut state = opened_page();
     let mut slow = frame(2_000);
     slow.settings.election_ticks = 1_000;
     slow.stores
         .iter_mut()
         .for_each(|store| store.role = Role::Follower);
-    show(&mut state, slow);
-    assert!(state.leaderless().is_some());
+    receive_frame(&mut state, slow);
+    assert!(state.election_warning().is_some());
     state.setup.lesson = Some("partition".to_owned());
-    assert_eq!(state.leaderless(), None);
+    assert_eq!(state.election_warning(), None);
 }

@@ -40,7 +40,7 @@ impl State {
     pub(crate) fn update_time(&mut self, msg: TimeMsg, real_ms: f64) -> Vec<Effect> {
         match msg {
             TimeMsg::PlayOrPause if self.past.as_ref().is_some_and(Past::is_file) => {
-                self.play_file(real_ms)
+                self.toggle_playback(real_ms)
             }
             TimeMsg::PlayOrPause if self.past.is_some() => self.resume(),
             TimeMsg::PlayOrPause if self.running() => self.run(Run::Pause),
@@ -53,29 +53,29 @@ impl State {
             TimeMsg::Step if self.past.is_some() => self.go_to(Goal::Forward),
             TimeMsg::Step => self.run(Run::Step),
             TimeMsg::Speed(permille) => self.run(Run::Speed(permille)),
-            TimeMsg::Faster => self.run_at(self.faster()),
-            TimeMsg::Slower => self.run_at(self.slower()),
+            TimeMsg::Faster => self.run_at(self.next_faster_speed()),
+            TimeMsg::Slower => self.run_at(self.next_slower_speed()),
             TimeMsg::Until(until) => {
                 self.overlay = None;
                 match self.is_read_only() {
-                    true => self.go_to(self.moment_of(until, true)),
-                    false => self.run_on(until),
+                    true => self.go_to(self.seek_target(until, true)),
+                    false => self.run_until(until),
                 }
             }
             TimeMsg::Last(until) => {
                 self.overlay = None;
-                self.go_to(self.moment_of(until, false))
+                self.go_to(self.seek_target(until, false))
             }
             TimeMsg::ChooseUntil(until) => {
                 self.until = until;
                 Vec::new()
             }
-            TimeMsg::NextSpeed => self.run_at(self.faster().or(Some(SPEEDS[0]))),
+            TimeMsg::NextSpeed => self.run_at(self.next_faster_speed().or(Some(SPEEDS[0]))),
         }
     }
 
     /// Returns to the present and runs until the event occurs.
-    fn run_on(&mut self, until: Until) -> Vec<Effect> {
+    fn run_until(&mut self, until: Until) -> Vec<Effect> {
         let mut effects = self.go_live();
         effects.extend(self.run(Run::Until(until)));
         effects
@@ -83,7 +83,7 @@ impl State {
 
     /// The seek target for the previous or next occurrence of an event. If the page has no record
     /// of it, the replay worker searches for it.
-    fn moment_of(&self, until: Until, is_later: bool) -> Goal {
+    fn seek_target(&self, until: Until, is_later: bool) -> Goal {
         let now = self.frame.as_ref().map(|frame| frame.now);
         let is_beyond = |at| match is_later {
             true => Some(at) > now,
@@ -103,8 +103,8 @@ impl State {
                 lines.find_map(|line| match &line.what {
                     What::Fact(fact) => {
                         let (at, event) = (fact.at, fact.fact.cause);
-                        let is_it = until.is_met(&Occurrence::Fact { fact, before });
-                        (is_it && is_beyond(at)).then_some(Moment { at, event })
+                        let is_match = until.is_met(&Occurrence::Fact { fact, before });
+                        (is_match && is_beyond(at)).then_some(Moment { at, event })
                     }
                     _ => None,
                 })
@@ -117,29 +117,33 @@ impl State {
     }
 
     /// Handles a failed seek. `next` is the seek that was queued in the meantime.
-    pub(super) fn on_no_moment(&mut self, error: ReplayError, next: Option<Goal>) -> Vec<Effect> {
+    pub(super) fn on_seek_failed(&mut self, error: ReplayError, next: Option<Goal>) -> Vec<Effect> {
         let is_file = self.shows_recording();
-        let mut stays = false;
+        let mut keep_view = false;
         if let ReplayError::NotFound { until, is_later } = error {
             if let Some(next) = next {
                 return self.go_to(next);
             }
             // The event may still occur in the live run.
             if is_later && !is_file {
-                return self.run_on(until);
+                return self.run_until(until);
             }
             let shown = self.frame.as_ref().map(|frame| frame.now);
-            stays = is_file || shown < self.live_frame().map(|frame| frame.now);
+            keep_view = is_file || shown < self.live_frame().map(|frame| frame.now);
         }
         self.notify(PageNotice::NoMoment(error));
-        if stays { Vec::new() } else { self.go_live() }
+        if keep_view {
+            Vec::new()
+        } else {
+            self.go_live()
+        }
     }
 
-    fn faster(&self) -> Option<u32> {
+    fn next_faster_speed(&self) -> Option<u32> {
         SPEEDS.into_iter().find(|speed| *speed > self.speed())
     }
 
-    fn slower(&self) -> Option<u32> {
+    fn next_slower_speed(&self) -> Option<u32> {
         let mut speeds = SPEEDS.into_iter().rev();
         speeds.find(|speed| *speed < self.speed())
     }
@@ -159,7 +163,7 @@ impl State {
             past.speed = Some(permille);
             return Vec::new();
         }
-        self.note_run(run);
+        self.set_pending_speed(run);
         match run {
             Run::Until(until) => (self.host.awaited, self.host.resumes) = (Some(until), None),
             Run::Play | Run::Pause => (self.host.awaited, self.host.resumes) = (None, None),
@@ -184,12 +188,12 @@ mod tests {
 
     use super::*;
     use crate::{
-        commands::{self, tests::page},
+        commands::{self, tests::open_page},
         state::tests::frame,
         update::{Event, Msg},
     };
 
-    fn elected(at: u64) -> FactFrame {
+    fn election_fact(at: u64) -> FactFrame {
         let body = FactBody::Raft(RaftFact::RoleChanged {
             role: Role::Leader,
             leader: None,
@@ -215,11 +219,11 @@ mod tests {
     #[test]
     fn back_to_uses_feed_and_run_until_waits() {
         let mut now = frame(900);
-        now.facts = vec![elected(100), elected(500)];
-        let mut state = page(now);
+        now.facts = vec![election_fact(100), election_fact(500)];
+        let mut state = open_page(now);
         let goal = |seq| Goal::Event(EventId { segment: 1, seq });
         let leader = UntilEvent::Leader.anywhere();
-        assert_eq!(state.moment_of(leader, false), goal(500));
+        assert_eq!(state.seek_target(leader, false), goal(500));
         let back = Msg::Run(commands::BACK_TO[0].command());
         state.update(Event::Msg(back), 0.0);
         assert!(state.past.is_some());
@@ -232,14 +236,14 @@ mod tests {
     #[test]
     fn unknown_event_is_searched_in_recording() {
         let mut now = frame(900);
-        now.facts = vec![elected(500)];
-        let state = page(now.clone());
+        now.facts = vec![election_fact(500)];
+        let state = open_page(now.clone());
         let is_searched = |state: &State, until| {
             let search = Goal::Search {
                 until,
                 is_later: false,
             };
-            state.moment_of(until, false) == search
+            state.seek_target(until, false) == search
         };
         let leader = UntilEvent::Leader.anywhere();
         let store = Some(StoreId::new(2));
@@ -250,23 +254,23 @@ mod tests {
         now.facts_skipped = 1;
         now.facts.clear();
         let mut state = state;
-        state.feed.take(&now);
+        state.feed.record(&now);
         assert!(is_searched(&state, leader));
     }
 
     #[test]
     fn failed_forward_search_runs_live_until_event() {
-        let mut state = page(frame(900));
+        let mut state = open_page(frame(900));
         state.go_to(Goal::Time(VirtualTime::new(100)));
         let until = UntilEvent::Operation.anywhere();
         let not_found = |is_later| ReplayError::NotFound { until, is_later };
         let mut past = frame(100);
         past.pace = Default::default();
         state.frame = Some(Rc::new(past));
-        assert_eq!(state.on_no_moment(not_found(false), None), []);
-        assert!(state.past.is_some(), "the shown moment stays");
+        assert_eq!(state.on_seek_failed(not_found(false), None), []);
+        assert!(state.past.is_some(), "shown moment should not change");
         assert_eq!(state.notices.len(), 1);
-        let effects = state.on_no_moment(not_found(true), None);
+        let effects = state.on_seek_failed(not_found(true), None);
         assert!(state.past.is_none());
         let run = Effect::send(ToConductor::Run(Run::Until(until)));
         assert!(effects.contains(&run), "{effects:?}");

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use bytes::Bytes;
 use lab_protocol::Watch;
-use protocol::{AskId, FromConductor, Goal, ReplayError, ReplayJob, ReplayResult, ToConductor};
+use protocol::{FromConductor, Goal, ReplayError, ReplayJob, ReplayResult, RequestId, ToConductor};
 use types::{
     action::Action,
     frame::Frame,
@@ -18,15 +18,15 @@ use super::Effect;
 use crate::state::{PageNotice, Phase, Purpose, State, watched::WatchedRun};
 
 /// Minimum playback time for a run's key moments, in real seconds.
-const PLAY_S: u64 = 5;
+const MIN_PLAY_SECS: u64 = 5;
 /// The speeds to choose from, in thousandths.
 const SPEEDS: [u32; 3] = [10, 100, 1_000];
 /// Runs shorter than this are zoomed in, in microseconds.
-const ENLARGED_US: u64 = 480_000;
+const ZOOM_THRESHOLD_US: u64 = 480_000;
 /// Minimum timeline width, in pixels.
-const TIMELINE: f64 = 480.0;
+const TIMELINE_WIDTH: f64 = 480.0;
 /// The initially visible time span for servers that run without a test, in microseconds.
-const LIVE_US: u64 = 5_000_000;
+const LIVE_SPAN_US: u64 = 5_000_000;
 /// The labs' tests use numbers as commands.
 const FIRST_COMMAND: &str = "101";
 
@@ -42,9 +42,9 @@ impl State {
             return Vec::new();
         }
         let mut effects = self.leave_run();
-        let ask = self.ask(Purpose::Film);
+        let id = self.new_request(Purpose::OpenRun);
         self.watched = Some(WatchedRun {
-            ask,
+            request_id: id,
             can_act: watch.is_live || watch.schedule.is_some(),
             is_live: watch.is_live,
             command: FIRST_COMMAND.to_owned(),
@@ -54,7 +54,7 @@ impl State {
             phase: std::mem::replace(&mut self.phase, Phase::Open),
             until: None,
         });
-        effects.extend(self.on_message(FromConductor::Replay { ask, result }, real_ms));
+        effects.extend(self.on_message(FromConductor::Replay { id, result }, real_ms));
         effects
     }
 
@@ -94,8 +94,9 @@ impl State {
         let Some(run) = self.watched.take() else {
             return Vec::new();
         };
-        self.queries.retain(|ask, _| *ask < run.ask);
-        self.pending_actions.retain(|action| action.ask < run.ask);
+        self.queries.retain(|id, _| *id < run.request_id);
+        self.pending_actions
+            .retain(|action| action.request_id < run.request_id);
         self.notices
             .retain(|notice| !matches!(notice.what, PageNotice::Misuse(_)));
         let effects = match self.past.is_some() {
@@ -107,37 +108,42 @@ impl State {
     }
 
     /// Handles a response from the worker that serves the run.
-    pub(super) fn watched_answered(&mut self, answer: FromConductor, real_ms: f64) -> Vec<Effect> {
+    pub(super) fn on_watched_response(
+        &mut self,
+        answer: FromConductor,
+        real_ms: f64,
+    ) -> Vec<Effect> {
         // One worker serves all runs, so an answer may belong to an earlier one.
-        let is_stale = |run: &WatchedRun| ask_of(&answer).is_some_and(|ask| ask < run.ask);
+        let is_stale =
+            |run: &WatchedRun| request_id_of(&answer).is_some_and(|id| id < run.request_id);
         if self.watched.as_ref().is_none_or(is_stale) {
             return Vec::new();
         }
         let has_acted = matches!(&answer, FromConductor::Acted { result: Ok(_), .. });
         let mut effects = self.on_message(answer, real_ms);
         if has_acted {
-            effects.extend(self.ask_again());
+            effects.extend(self.request_frames_again());
         }
         effects
     }
 
     /// Requests the run again, because an action discards everything after it.
-    fn ask_again(&mut self) -> Option<Effect> {
+    fn request_frames_again(&mut self) -> Option<Effect> {
         let now = self.frame.as_ref()?.now;
         let run = self.watched.as_mut()?;
         (run.is_live, run.until, run.entry) = (true, None, 0);
         run.moments.retain(|moment| moment.at <= now);
-        let ask = self.ask(Purpose::FilmAgain);
-        let job = ReplayJob::Film;
-        Some(Effect::send(ToConductor::Replay { ask, job }))
+        let id = self.new_request(Purpose::ReloadFrames);
+        let job = ReplayJob::Frames;
+        Some(Effect::send(ToConductor::Replay { id, job }))
     }
 
     /// Shows the run up to the user's action, and the moment right after it.
-    pub(super) fn on_replayed_again(&mut self, result: ReplayResult) {
+    pub(super) fn on_frames_reloaded(&mut self, result: ReplayResult) {
         self.drop_applied();
         self.feed.reset();
         self.timeline.reset();
-        self.load_history(&result.film, &result.happenings);
+        self.load_history(&result.frames, &result.happenings);
         if let Some(frame) = result.frame {
             self.extend_run(&frame);
             self.show_moment(*frame);
@@ -145,20 +151,20 @@ impl State {
     }
 
     /// Handles a frame from manually controlled servers, and pauses on a new violation.
-    pub(super) fn follow_servers(&mut self, frame: &Frame, broken: Option<Box<Violation>>) {
+    pub(super) fn on_server_frame(&mut self, frame: &Frame, violation: Option<Box<Violation>>) {
         let end = self.past.as_ref().map(|past| past.live.now);
         if self.has_live_servers() && end.is_some_and(|end| frame.now > end) {
-            self.feed.take(frame);
-            self.timeline.take(frame);
-            self.timeline.mark(&self.feed);
+            self.feed.record(frame);
+            self.timeline.record(frame);
+            self.timeline.add_marks(&self.feed);
             self.extend_run(frame);
         }
-        let Some(broken) = broken else {
+        let Some(violation) = violation else {
             return;
         };
         // The servers can keep running, so report each violation only once.
-        if self.violation.as_deref() != Some(&*broken) {
-            self.violation = Some(Rc::from(broken));
+        if self.violation.as_deref() != Some(&*violation) {
+            self.violation = Some(Rc::from(violation));
             if let Some(past) = &mut self.past {
                 past.played_ms = None;
             }
@@ -219,23 +225,27 @@ impl State {
     }
 
     /// Fits the timeline to the run's key moments and picks a speed slow enough to follow them.
-    pub(super) fn frame_watched(&mut self) {
+    pub(super) fn fit_watched_run(&mut self) {
         let Some((begin, end)) = self.watched.as_ref().map(WatchedRun::span) else {
             return;
         };
         let is_live = self.has_live_servers();
-        let length = if is_live { LIVE_US } else { end.since(begin) };
+        let length = if is_live {
+            LIVE_SPAN_US
+        } else {
+            end.since(begin)
+        };
         let moment = self.watched_moment().and_then(|moment| moment.server);
         self.selected = moment.or(self.selected);
         if let Some(past) = &mut self.past {
             self.dock.viewport.follow();
             self.dock.viewport.hold(end.min(past.live.now));
-            // `fit` sets the scale for long runs, and `enlarge` for short ones.
-            self.dock.viewport.fit(length, TIMELINE);
-            if length < ENLARGED_US {
-                self.dock.viewport.enlarge(length, TIMELINE);
+            // `fit` sets the scale for long runs, and `zoom_in_to_fit` for short ones.
+            self.dock.viewport.fit(length, TIMELINE_WIDTH);
+            if length < ZOOM_THRESHOLD_US {
+                self.dock.viewport.zoom_in_to_fit(length, TIMELINE_WIDTH);
             }
-            let permille = length / (PLAY_S * 1_000);
+            let permille = length / (MIN_PLAY_SECS * 1_000);
             let speed = SPEEDS
                 .into_iter()
                 .rev()
@@ -245,9 +255,9 @@ impl State {
     }
 }
 
-const fn ask_of(message: &FromConductor) -> Option<AskId> {
+const fn request_id_of(message: &FromConductor) -> Option<RequestId> {
     match message {
-        FromConductor::Replay { ask, .. } | FromConductor::Acted { ask, .. } => Some(*ask),
+        FromConductor::Replay { id, .. } | FromConductor::Acted { id, .. } => Some(*id),
         _ => None,
     }
 }
@@ -256,7 +266,7 @@ const fn ask_of(message: &FromConductor) -> Option<AskId> {
 mod tests {
     use lab_protocol::{FromLab, StageRequest, ToLab};
     use protocol::OtherRun;
-    use types::action::Acted;
+    use types::action::ActionOutcome;
 
     use super::*;
     use crate::{
@@ -270,7 +280,7 @@ mod tests {
         update::{Event, LabMsg, Msg, TimeMsg},
     };
 
-    fn sent(effects: Vec<Effect>) -> Vec<ToConductor> {
+    fn sent_messages(effects: Vec<Effect>) -> Vec<ToConductor> {
         let sent = effects.into_iter().filter_map(|effect| match effect {
             Effect::Send(message) => Some(*message),
             _ => None,
@@ -278,12 +288,12 @@ mod tests {
         sent.collect()
     }
 
-    fn does(state: &mut State, msg: Msg) -> Vec<ToConductor> {
-        sent(state.update(Event::Msg(msg), 0.0))
+    fn dispatch(state: &mut State, msg: Msg) -> Vec<ToConductor> {
+        sent_messages(state.update(Event::Msg(msg), 0.0))
     }
 
-    fn hears(state: &mut State, message: FromConductor) -> Vec<ToConductor> {
-        sent(reply(state, FromLab::Conductor(Box::new(message))))
+    fn receive(state: &mut State, message: FromConductor) -> Vec<ToConductor> {
+        sent_messages(reply(state, FromLab::Conductor(Box::new(message))))
     }
 
     fn reply(state: &mut State, reply: FromLab) -> Vec<Effect> {
@@ -292,23 +302,23 @@ mod tests {
 
     fn open(state: &mut State, watch: Watch, frames: &[u64], shown: u64) -> Vec<Effect> {
         let FromConductor::Replay { result, .. } = replay_frames(0, frames, shown) else {
-            unreachable!("a film is a replay result");
+            unreachable!("expected a replay result");
         };
         reply(state, FromLab::Watch(watch, Box::new(result)))
     }
 
-    /// A replay result with frames at the times in `film`, showing the frame at `shown`.
-    fn replay_frames(ask: AskId, film: &[u64], shown: u64) -> FromConductor {
+    /// A replay result with frames at the times in `frames`, showing the frame at `shown`.
+    fn replay_frames(id: RequestId, frames: &[u64], shown: u64) -> FromConductor {
         let result = Ok(ReplayResult {
-            film: film.iter().map(|now| frame(*now)).collect(),
+            frames: frames.iter().map(|now| frame(*now)).collect(),
             frame: Some(Box::new(frame(shown))),
             ..ReplayResult::default()
         });
-        FromConductor::Replay { ask, result }
+        FromConductor::Replay { id, result }
     }
 
     /// A run of the user's servers, at its second moment.
-    fn watching(schedule: Option<(u16, u32)>) -> State {
+    fn page_with_watched_run(schedule: Option<(u16, u32)>) -> State {
         let mut state = State::new(Setup::default(), Theme::Auto, Lang::En);
         state.phase = Phase::Open;
         state.setup.own_raft = true;
@@ -324,42 +334,42 @@ mod tests {
 
     #[test]
     fn action_truncates_and_continues_watched_run() {
-        let mut state = watching(Some((3, 7)));
+        let mut state = page_with_watched_run(Some((3, 7)));
         let store = state.stores()[0];
         let crash = Msg::Run(commands::CRASH.on(store));
-        let asked = does(&mut state, crash);
-        let [ToConductor::Act { ask, action }] = &asked[..] else {
-            panic!("no action: {asked:?}");
+        let requests = dispatch(&mut state, crash);
+        let [ToConductor::Act { id, action }] = &requests[..] else {
+            panic!("expected an action, got {requests:?}");
         };
         assert_eq!(*action, Action::Crash { store });
-        let result = Ok(Acted::Done);
-        let asked = hears(&mut state, FromConductor::Acted { ask: *ask, result });
+        let result = Ok(ActionOutcome::Done);
+        let requests = receive(&mut state, FromConductor::Acted { id: *id, result });
         let [
             ToConductor::Replay {
-                ask,
-                job: ReplayJob::Film,
+                id,
+                job: ReplayJob::Frames,
             },
-        ] = asked[..]
+        ] = requests[..]
         else {
-            panic!("the run is not asked for again: {asked:?}");
+            panic!("expected a frames request, got {requests:?}");
         };
-        hears(&mut state, replay_frames(ask, &[1_000, 2_000], 2_001));
+        receive(&mut state, replay_frames(id, &[1_000, 2_000], 2_001));
         let end = |state: &State| state.past.as_ref().map(|past| past.live.now);
         assert_eq!(end(&state), state.frame.as_ref().map(|frame| frame.now));
         // Playback continues past the end of the run.
         state.update(Event::Msg(Msg::Time(TimeMsg::PlayOrPause)), 0.0);
-        let asked = sent(state.update(Event::PlayOn, 100.0));
-        let [ToConductor::Replay { ask, .. }] = asked[..] else {
-            panic!("the run does not go on: {asked:?}");
+        let requests = sent_messages(state.update(Event::AdvancePlayback, 100.0));
+        let [ToConductor::Replay { id, .. }] = requests[..] else {
+            panic!("expected a seek, got {requests:?}");
         };
-        hears(&mut state, replay_frames(ask, &[], 2_100));
-        assert!(state.plays_past());
+        receive(&mut state, replay_frames(id, &[], 2_100));
+        assert!(state.is_playing_recording());
         assert_eq!(end(&state), state.frame.as_ref().map(|frame| frame.now));
     }
 
     #[test]
     fn entry_is_marked_only_near_key_moments() {
-        let mut state = watching(None);
+        let mut state = page_with_watched_run(None);
         Rc::make_mut(state.frame.as_mut().expect("a frame")).now = VirtualTime::new(2_000);
         assert_eq!(
             state.watched_entry().map(types::raft::LogIndex::get),
@@ -373,23 +383,23 @@ mod tests {
     fn unsupported_commands_are_disabled() {
         let reason = |state: &State, command: commands::Command| state.availability(command).err();
         let crash = commands::CRASH.on(StoreId::new(1));
-        let wipe = commands::FILL_DISK.on(StoreId::new(1));
-        let state = watching(None);
+        let fill_disk = commands::FILL_DISK.on(StoreId::new(1));
+        let state = page_with_watched_run(None);
         assert_eq!(reason(&state, crash), Some(DisabledReason::InThePast));
-        let state = watching(Some((3, 7)));
+        let state = page_with_watched_run(Some((3, 7)));
         assert_eq!(reason(&state, crash), None);
-        assert_eq!(reason(&state, wipe), Some(DisabledReason::OwnServers));
+        assert_eq!(reason(&state, fill_disk), Some(DisabledReason::OwnServers));
         // Only TinyKV has regions.
         let (mut state, split) = (state, commands::SPLIT.command());
         assert_eq!(reason(&state, split), Some(DisabledReason::OwnServers));
         let shown = Rc::make_mut(state.frame.as_mut().expect("a frame"));
-        shown.scheduler = Some(types::frame::Life::Up);
+        shown.scheduler = Some(types::frame::ProcessStatus::Up);
         assert_eq!(reason(&state, split), None);
     }
 
     #[test]
     fn only_held_messages_can_be_delivered() {
-        let mut state = watching(Some((3, 7)));
+        let mut state = page_with_watched_run(Some((3, 7)));
         let mut deliver = |held| {
             let message = types::frame::MessageFrame {
                 held,
@@ -400,20 +410,23 @@ mod tests {
             state.availability(command).err()
         };
         assert_eq!(deliver(None), Some(DisabledReason::OwnServers));
-        let (since, by) = (VirtualTime::ZERO, types::frame::Holder::Hand);
+        let (since, by) = (VirtualTime::ZERO, types::frame::HoldReason::User);
         assert_eq!(deliver(Some(types::frame::Held { since, by })), None);
     }
 
     #[test]
     fn numeric_command_increments() {
-        let mut state = watching(Some((3, 7)));
-        let asked = does(&mut state, Msg::Lab(LabMsg::SendCommand));
+        let mut state = page_with_watched_run(Some((3, 7)));
+        let requests = dispatch(&mut state, Msg::Lab(LabMsg::SendCommand));
         let is_command = |message: &ToConductor| {
             matches!(message, ToConductor::Act { action: Action::Submit {
                 command: Command::Put { key, .. }, ..
             }, .. } if key == FIRST_COMMAND)
         };
-        assert!(matches!(&asked[..], [one] if is_command(one)), "{asked:?}");
+        assert!(
+            matches!(&requests[..], [message] if is_command(message)),
+            "{requests:?}"
+        );
         let next = state.watched.map(|run| run.command);
         assert_eq!(next.as_deref(), Some("102"));
     }
@@ -424,22 +437,22 @@ mod tests {
 
     #[test]
     fn late_answer_of_a_closed_run_is_ignored() {
-        let mut state = watching(None);
-        let asked = does(&mut state, LabMsg::Seek(1_000, None).into());
-        let [ToConductor::Replay { ask, .. }] = asked[..] else {
-            panic!("the moment is not requested: {asked:?}");
+        let mut state = page_with_watched_run(None);
+        let requests = dispatch(&mut state, LabMsg::Seek(1_000, None).into());
+        let [ToConductor::Replay { id, .. }] = requests[..] else {
+            panic!("expected a seek, got {requests:?}");
         };
         close(&mut state);
         assert!(!state.is_opening_run() && !state.shows_watched());
         open(&mut state, Watch::default(), &[5_000], 5_000);
-        hears(&mut state, replay_frames(ask, &[], 1_000));
+        receive(&mut state, replay_frames(id, &[], 1_000));
         assert!(state.shows_watched());
         assert_eq!(state.frame.map(|it| it.now), Some(frame(5_000).now));
     }
 
     #[test]
     fn worker_learns_of_selection_before_seek() {
-        let mut state = watching(None);
+        let mut state = page_with_watched_run(None);
         state.selected = None;
         state.sync_lab();
         let effects = state.update(Event::Msg(LabMsg::Seek(1_000, Some(2)).into()), 0.0);
@@ -449,8 +462,8 @@ mod tests {
 
     #[test]
     fn run_that_arrives_after_leaving_is_closed() {
-        let mut state = watching(None);
-        does(&mut state, LabMsg::Leave.into());
+        let mut state = page_with_watched_run(None);
+        dispatch(&mut state, LabMsg::Leave.into());
         let watch = Watch {
             run: 4,
             ..Watch::default()
@@ -461,9 +474,9 @@ mod tests {
 
     #[test]
     fn pending_action_and_tool_end_with_the_run() {
-        let mut state = watching(Some((3, 7)));
+        let mut state = page_with_watched_run(Some((3, 7)));
         let store = state.stores()[0];
-        does(&mut state, Msg::Run(commands::CRASH.on(store)));
+        dispatch(&mut state, Msg::Run(commands::CRASH.on(store)));
         state.select_tool(Tool::Partition);
         close(&mut state);
         assert_eq!(state.pending_actions, []);
@@ -472,14 +485,14 @@ mod tests {
 
     #[test]
     fn watched_run_replaces_an_open_scene() {
-        let mut state = commands::tests::page(frame(9_000));
-        let opened = sent(state.open_run(OtherRun::Scene("figure-8".to_owned())));
-        let [ToConductor::Watch { ask, .. }] = opened[..] else {
-            panic!("the scene is not requested: {opened:?}");
+        let mut state = commands::tests::open_page(frame(9_000));
+        let opened = sent_messages(state.open_run(OtherRun::Scene("figure-8".to_owned())));
+        let [ToConductor::Watch { id, .. }] = opened[..] else {
+            panic!("expected a scene request, got {opened:?}");
         };
-        let scene = Box::new(replay_frames(ask, &[1_000], 1_000));
+        let scene = Box::new(replay_frames(id, &[1_000], 1_000));
         state.update(Event::Conductor(scene), 0.0);
-        does(&mut state, Msg::Lab(LabMsg::Open(None)));
+        dispatch(&mut state, Msg::Lab(LabMsg::Open(None)));
         open(&mut state, Watch::default(), &[5_000], 5_000);
         assert!(state.shows_watched() && !state.has_scene());
         close(&mut state);

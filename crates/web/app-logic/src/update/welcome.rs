@@ -5,16 +5,16 @@ use crate::state::{State, layer::Layer, page::Overlay};
 
 impl State {
     /// Closes the welcome if `msg` is the user's first action.
-    pub(crate) fn leave_welcome(&mut self, msg: &Msg) -> Option<Effect> {
-        if !self.welcome || self.setup.embed || !self.is_first_action(msg) {
+    pub(crate) fn dismiss_welcome(&mut self, msg: &Msg) -> Option<Effect> {
+        if !self.welcome || self.setup.embed || !self.counts_as_action(msg) {
             return None;
         }
         self.welcome = false;
-        Some(Effect::Welcomed)
+        Some(Effect::DismissWelcome)
     }
 
     /// Whether `msg` counts as an action. Changes of speed and appearance do not.
-    fn is_first_action(&self, msg: &Msg) -> bool {
+    fn counts_as_action(&self, msg: &Msg) -> bool {
         match msg {
             Msg::Close => self.top_layer() == Some(Layer::Welcome),
             Msg::Open(overlay) => !matches!(
@@ -61,34 +61,34 @@ mod tests {
 
     use super::*;
     use crate::{
-        commands::{self, tests::page},
+        commands::{self, tests::open_page},
         state::{tests::frame, welcome::FirstStep},
         update::{Event, TimeMsg},
     };
-    use types::frame::Life;
+    use types::frame::ProcessStatus;
     use types::id::StoreId;
 
     const S1: StoreId = StoreId::new(1);
 
     fn first_visit(frame: Frame) -> State {
-        let mut state = page(frame);
+        let mut state = open_page(frame);
         state.welcome = true;
         state
     }
 
-    fn does(state: &mut State, msg: Msg) -> Vec<Effect> {
+    fn dispatch(state: &mut State, msg: Msg) -> Vec<Effect> {
         state.update(Event::Msg(msg), 0.0)
     }
 
     #[test]
     fn welcome_suggests_available_action() {
         assert_eq!(first_visit(frame(1_000)).first_step(), FirstStep::Crash(S1));
-        let mut still = frame(1_000);
-        still.pace.running = false;
-        assert_eq!(first_visit(still).first_step(), FirstStep::Play);
+        let mut paused = frame(1_000);
+        paused.pace.running = false;
+        assert_eq!(first_visit(paused).first_step(), FirstStep::Play);
         let mut lost = frame(1_000);
         for store in &mut lost.stores[..3] {
-            store.life = Life::Crashed;
+            store.life = ProcessStatus::Crashed;
         }
         assert_eq!(first_visit(lost).first_step(), FirstStep::Restart(S1));
     }
@@ -97,7 +97,7 @@ mod tests {
     fn welcome_closes_only_on_action_or_escape() {
         for msg in [Msg::Run(commands::CRASH.on(S1)), Msg::Close] {
             let mut state = first_visit(frame(1_000));
-            assert!(does(&mut state, msg.clone()).contains(&Effect::Welcomed));
+            assert!(dispatch(&mut state, msg.clone()).contains(&Effect::DismissWelcome));
             assert!(!state.shows_welcome(), "{msg:?}");
         }
         let mut state = first_visit(frame(1_000));
@@ -109,7 +109,7 @@ mod tests {
             Msg::Page(PageMsg::NextTheme),
             Msg::Close,
         ] {
-            does(&mut state, msg.clone());
+            dispatch(&mut state, msg.clone());
             assert!(state.shows_welcome(), "{msg:?}");
         }
     }

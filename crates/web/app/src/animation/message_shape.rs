@@ -8,18 +8,18 @@ use types::{
 use web_sys::{Document, Element};
 
 use crate::{
-    animation::{Drawn, MessagePath, set},
+    animation::{DrawnMessage, MessagePath, set_attr},
     motion::key,
     state::{angle, decimals::px, message::name, region::region_class},
 };
 
-const SVG: &str = "http://www.w3.org/2000/svg";
+const SVG_NAMESPACE: &str = "http://www.w3.org/2000/svg";
 /// The cross of a lost message.
-const CROSS: &str = r#"<circle r="7"/><path d="M-2.5 -2.5l5 5m0 -5l-5 5"/>"#;
+const CROSS_SVG: &str = r#"<circle r="7"/><path d="M-2.5 -2.5l5 5m0 -5l-5 5"/>"#;
 /// The dot for a message of a region that is not shown.
-const DOT: &str = r#"<g class="carry" data-testid="pill"><circle r="4.2"/></g>"#;
+const DOT_SVG: &str = r#"<g class="carry" data-testid="pill"><circle r="4.2"/></g>"#;
 /// The width of a character in a label, in pixels.
-const SIGN: f64 = 7.3;
+const CHAR_WIDTH: f64 = 7.3;
 
 /// The label texts, and the regions needed to style a message.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -37,12 +37,12 @@ pub(super) struct Labels {
 }
 
 impl Labels {
-    fn is_other(&self, message: &MessageFrame) -> bool {
+    fn is_other_region(&self, message: &MessageFrame) -> bool {
         self.shown.is_some_and(|shown| shown != message.region)
     }
 
-    fn of(&self, message: &MessageFrame) -> String {
-        if self.short || self.is_other(message) {
+    fn label_for(&self, message: &MessageFrame) -> String {
+        if self.short || self.is_other_region(message) {
             return String::new();
         }
         match message.detail {
@@ -71,7 +71,7 @@ impl Labels {
     }
 }
 
-fn icon(message: &MessageFrame) -> &'static str {
+fn message_icon(message: &MessageFrame) -> &'static str {
     match (message.kind, message.detail) {
         (MessageKind::Snapshot, _) => "snapshot",
         (MessageKind::TimeoutNow, _) => "bolt",
@@ -92,7 +92,7 @@ fn icon(message: &MessageFrame) -> &'static str {
 }
 
 /// The class of the line that a kind of message draws along its path.
-const fn line(kind: MessageKind) -> &'static str {
+const fn line_class(kind: MessageKind) -> &'static str {
     match kind {
         MessageKind::PreVote
         | MessageKind::PreVoteResponse
@@ -115,23 +115,23 @@ const fn line(kind: MessageKind) -> &'static str {
 }
 
 /// Whether the message belongs to a pre-vote, which does not start a new term.
-const fn is_pre(kind: MessageKind) -> bool {
+const fn is_pre_vote(kind: MessageKind) -> bool {
     matches!(kind, MessageKind::PreVote | MessageKind::PreVoteResponse)
 }
 
 /// The CSS classes of a message or of its flash.
-pub(super) fn classes(of: &str, message: &MessageFrame, labels: &Labels, lost: bool) -> String {
-    let kind = line(message.kind);
-    let mut text = format!("{of} {kind} t{}", message.term.get() % 6);
+pub(super) fn classes(base: &str, message: &MessageFrame, labels: &Labels, lost: bool) -> String {
+    let kind = line_class(message.kind);
+    let mut text = format!("{base} {kind} t{}", message.term.get() % 6);
     for (on, class) in [
         (message.kind.is_response(), " is-reply"),
-        (is_pre(message.kind), " is-pre"),
+        (is_pre_vote(message.kind), " is-pre"),
         (lost, " is-lost"),
         (message.duplicate, " is-duplicate"),
     ] {
         text.push_str(if on { class } else { "" });
     }
-    if labels.is_other(message) {
+    if labels.is_other_region(message) {
         text.push_str(" is-other ");
         let all = labels.regions.iter().copied();
         text.push_str(region_class(all, message.region));
@@ -140,8 +140,8 @@ pub(super) fn classes(of: &str, message: &MessageFrame, labels: &Labels, lost: b
 }
 
 /// Creates an SVG element in `layer`.
-pub(super) fn element(document: &Document, layer: &Element, name: &str) -> Option<Element> {
-    let element = document.create_element_ns(Some(SVG), name).ok()?;
+pub(super) fn append_element(document: &Document, layer: &Element, name: &str) -> Option<Element> {
+    let element = document.create_element_ns(Some(SVG_NAMESPACE), name).ok()?;
     layer.append_child(&element).ok()?;
     Some(element)
 }
@@ -154,9 +154,9 @@ pub(super) fn create(
     path: MessagePath,
     labels: &Labels,
     lost: Option<&str>,
-) -> Option<Drawn> {
-    let group = element(document, layer, "g")?;
-    set(
+) -> Option<DrawnMessage> {
+    let group = append_element(document, layer, "g")?;
+    set_attr(
         &group,
         "class",
         &classes("msg", message, labels, lost.is_some()),
@@ -173,28 +173,28 @@ pub(super) fn create(
         ("data-due", message.due.get().to_string()),
         ("data-duplicate", message.duplicate.to_string()),
     ] {
-        set(&group, name, &value);
+        set_attr(&group, name, &value);
     }
     match lost {
         Some(reason) => {
-            set(&group, "data-testid", "lost");
-            set(&group, "data-reason", reason);
+            set_attr(&group, "data-testid", "lost");
+            set_attr(&group, "data-reason", reason);
         }
-        None => set(&group, "data-testid", "message"),
+        None => set_attr(&group, "data-testid", "message"),
     }
-    let label = labels.of(message);
+    let label = labels.label_for(message);
     let half = half_width(&label);
-    if labels.is_other(message) {
-        group.set_inner_html(DOT);
+    if labels.is_other_region(message) {
+        group.set_inner_html(DOT_SVG);
     } else {
-        group.set_inner_html(&content(message, path, &label, half, lost.is_some()));
+        group.set_inner_html(&message_svg(message, path, &label, half, lost.is_some()));
     }
     let part = |selector: &str| group.query_selector(selector).ok().flatten();
     // The pill keeps clear of the rings around both dials. Its position stays linear in time.
     let clear = ((half + 5.0) / path.length).min(0.3);
-    Some(Drawn {
+    Some(DrawnMessage {
         trail: part(".grows"),
-        carry: part(".carry")?,
+        pill: part(".carry")?,
         path,
         clear,
         group,
@@ -204,7 +204,7 @@ pub(super) fn create(
 fn half_width(label: &str) -> f64 {
     match label
         .chars()
-        .map(|sign| if sign.is_ascii() { SIGN } else { 12.0 })
+        .map(|ch| if ch.is_ascii() { CHAR_WIDTH } else { 12.0 })
         .sum::<f64>()
     {
         0.0 => 11.0,
@@ -228,7 +228,7 @@ fn arrow_tip(angle: f64, half: f64) -> String {
 
 /// The SVG inside a message's group. It needs no escaping: labels hold only numbers and our own
 /// texts.
-fn content(
+fn message_svg(
     message: &MessageFrame,
     path: MessagePath,
     label: &str,
@@ -236,23 +236,23 @@ fn content(
     lost: bool,
 ) -> String {
     let bare = label.is_empty();
-    let high = if bare { 11.0 } else { 10.0 };
+    let half_height = if bare { 11.0 } else { 10.0 };
     let square = matches!(
         message.kind,
         MessageKind::PreVote | MessageKind::RequestVote | MessageKind::Snapshot
     );
-    let round = px(if square { 4.0 } else { high });
+    let radius = px(if square { 4.0 } else { half_height });
     let rect = |class: &str, dx: f64, dy: f64| {
         format!(
-            r#"<rect class="{class}" x="{}" y="{}" width="{}" height="{}" rx="{round}"/>"#,
+            r#"<rect class="{class}" x="{}" y="{}" width="{}" height="{}" rx="{radius}"/>"#,
             px(dx - half),
-            px(dy - high),
+            px(dy - half_height),
             px(half * 2.0),
-            px(high * 2.0),
+            px(half_height * 2.0),
         )
     };
     let icon_x = px(if bare { -6.0 } else { 7.0 - half });
-    let (line, placed) = (path.line(), path.placed());
+    let (line, placed) = (path.line(), path.transform());
     let mut text =
         format!(r#"<g transform="{placed}"><g class="grows"><path class="trail" d="{line}"/>"#);
     if message.kind == MessageKind::Snapshot {
@@ -268,7 +268,7 @@ fn content(
     text.push_str(&rect("pill", 0.0, 0.0));
     text.push_str(&format!(
         r##"<use href="#i-{}" x="{icon_x}" y="-6" width="12" height="12"/>"##,
-        icon(message),
+        message_icon(message),
     ));
     if !bare {
         text.push_str(&format!(
@@ -278,9 +278,9 @@ fn content(
     }
     if lost {
         text.push_str(&format!(
-            r#"<g class="lostx" transform="translate({} {})">{CROSS}</g>"#,
+            r#"<g class="lostx" transform="translate({} {})">{CROSS_SVG}</g>"#,
             px(half),
-            px(-high),
+            px(-half_height),
         ));
     }
     text.push_str("</g>");

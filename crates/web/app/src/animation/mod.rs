@@ -9,7 +9,7 @@ mod message_shape;
 
 use types::sorted::SortedMap;
 use types::{
-    frame::{Frame, LOST_SHOWN_US, LossReason, LostMessage},
+    frame::{Frame, LOST_RETENTION_US, LossReason, LostMessage},
     id::{RegionId, StoreId},
     time::VirtualTime,
 };
@@ -17,7 +17,7 @@ use web_sys::{Document, Element};
 
 use crate::{
     i18n::{format::seconds, variants},
-    motion::{Flight, MessageKey, Motion, Play, key, progress, rest},
+    motion::{Flight, MessageKey, Motion, Play, key, progress, snap_progress},
     platform::animate::{Animation, Span, animate},
     state::{
         angle,
@@ -25,17 +25,17 @@ use crate::{
         geometry::{Geometry, LANE, Point},
         message::name,
     },
-    view::context::yes,
+    view::context::bool_attr,
 };
 
 /// The elapsed fraction above which a timer is drawn as about to expire.
-const HOT: f64 = 0.78;
+const EXPIRY_WARNING_FRACTION: f64 = 0.78;
 /// How long a message's flash takes to fade, in real milliseconds.
 const FADE_MS: f64 = 200.0;
 /// Maximum number of lost messages marked at once.
-const LOST_MAX: usize = 40;
+const MAX_LOST_MARKS: usize = 40;
 /// How long a message counts as new, in virtual microseconds.
-const NEW_US: u64 = 1_000;
+const NEW_MESSAGE_US: u64 = 1_000;
 
 /// The path of a message, outside both dials.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -64,7 +64,7 @@ impl MessagePath {
     }
 
     /// The transform that moves such a path to its place.
-    fn placed(self) -> String {
+    fn transform(self) -> String {
         let (Point { x, y }, angle) = (self.from, self.angle.to_degrees());
         format!(
             "translate({} {}) rotate({})",
@@ -75,11 +75,11 @@ impl MessagePath {
     }
 }
 
-struct Drawn {
+struct DrawnMessage {
     group: Element,
     /// The growing line that the pill draws along its path.
     trail: Option<Element>,
-    carry: Element,
+    pill: Element,
     path: MessagePath,
     /// The fraction of the path that the pill leaves clear at each end.
     clear: f64,
@@ -95,7 +95,7 @@ struct Flash {
 }
 
 /// A keyframe: its offset in the animation (0 to 1), the position, and the opacity.
-type Stop = (f64, f64, f64);
+type Keyframe = (f64, f64, f64);
 
 /// The interval being played, and its animations.
 struct Scene<'a> {
@@ -121,7 +121,12 @@ impl Scene<'_> {
     }
 
     /// Moves `element`, and shows it only between its stops.
-    fn travel(&mut self, element: &Element, stops: &[Stop], transform: impl Fn(f64) -> String) {
+    fn animate_position(
+        &mut self,
+        element: &Element,
+        stops: &[Keyframe],
+        transform: impl Fn(f64) -> String,
+    ) {
         // Nothing moves, so skip the animation, which would give each message its own compositor
         // layer.
         if let [.., (_, at, opacity)] = *stops
@@ -132,7 +137,7 @@ impl Scene<'_> {
                 transform(at),
                 decimals(opacity, 2)
             );
-            return set(element, "style", &style);
+            return set_attr(element, "style", &style);
         }
         let at: Vec<f64> = stops.iter().map(|stop| stop.0).collect();
         let transforms: Vec<String> = stops.iter().map(|stop| transform(stop.1)).collect();
@@ -146,7 +151,7 @@ impl Scene<'_> {
         self.playing.push(animate(element, values, &at, self.span));
     }
 
-    fn part(&self, name: &str, store: StoreId) -> Option<Element> {
+    fn find_part(&self, name: &str, store: StoreId) -> Option<Element> {
         let id = format!("{name}-{}", store.get());
         self.document.get_element_by_id(&id)
     }
@@ -160,8 +165,8 @@ pub struct Painter {
     geometry: Option<Geometry>,
     reduced: bool,
     labels: message_shape::Labels,
-    dots: SortedMap<MessageKey, Drawn>,
-    lost: SortedMap<MessageKey, Drawn>,
+    dots: SortedMap<MessageKey, DrawnMessage>,
+    lost: SortedMap<MessageKey, DrawnMessage>,
     flashes: SortedMap<(StoreId, StoreId), Flash>,
     /// Messages sent up to this instant have flashed already.
     flashed: VirtualTime,
@@ -171,13 +176,13 @@ pub struct Painter {
 }
 
 impl Painter {
-    /// Updates the geometry, the labels and the reduced-motion preference. `words` are the labels
+    /// Updates the geometry, the labels and the reduced-motion preference. `texts` are the labels
     /// for a granted vote, a rejected vote and `TimeoutNow`.
-    pub fn arrange(&mut self, geometry: Geometry, words: [String; 3], reduced: bool) {
-        let [yes, no, now] = words;
+    pub fn update_layout(&mut self, geometry: Geometry, texts: [String; 3], reduced: bool) {
+        let [yes, no, now] = texts;
         let frame = self.motion.newest();
         let regions = frame.into_iter().flat_map(|frame| &frame.regions);
-        let regions: Vec<RegionId> = regions.map(|one| one.region.id).collect();
+        let regions: Vec<RegionId> = regions.map(|item| item.region.id).collect();
         let labels = message_shape::Labels {
             yes_no: [yes, no],
             now,
@@ -189,7 +194,7 @@ impl Painter {
         if self.labels != labels || self.geometry.as_ref() != Some(&geometry) {
             self.labels = labels;
             self.geometry = Some(geometry);
-            self.wipe();
+            self.clear();
         }
     }
 
@@ -200,7 +205,7 @@ impl Painter {
     }
 
     /// Hides message losses up to the latest frame. Called while a lesson step is being prepared.
-    pub fn forget_losses(&mut self) {
+    pub fn hide_losses(&mut self) {
         self.prepared = self
             .motion
             .newest()
@@ -208,7 +213,7 @@ impl Painter {
     }
 
     /// Removes every message.
-    pub fn wipe(&mut self) {
+    pub fn clear(&mut self) {
         let drawn = std::mem::take(&mut self.dots).into_values();
         let lost = std::mem::take(&mut self.lost).into_values();
         drawn.chain(lost).for_each(|drawn| drawn.group.remove());
@@ -232,33 +237,39 @@ impl Painter {
             span,
             playing: Vec::new(),
         };
-        clock(document, play.from);
-        lanes(&mut scene);
+        update_clock(document, play.from);
+        animate_timeline(&mut scene);
         if let Some(frame) = self.motion.newest().cloned() {
-            self.timers(&mut scene, &frame);
-            self.messages(&mut scene, &frame);
+            self.paint_timers(&mut scene, &frame);
+            self.paint_messages(&mut scene, &frame);
         }
         // Cancel the old animations only now, or elements would briefly jump back.
         let past = std::mem::replace(&mut self.playing, scene.playing);
         past.iter().for_each(Animation::cancel);
     }
 
-    fn timers(&self, scene: &mut Scene<'_>, frame: &Frame) {
+    fn paint_timers(&self, scene: &mut Scene<'_>, frame: &Frame) {
         for store in &frame.stores {
             let turns = self.motion.timer(store, scene.play);
-            let parts = ["arc-a", "arc-b", "head"].map(|name| scene.part(name, store.id));
+            let parts = ["arc-a", "arc-b", "head"].map(|name| scene.find_part(name, store.id));
             let ([Some(first), Some(second), Some(head)], [(_, now), ..]) = (parts, &*turns) else {
                 continue;
             };
-            let hot = if *now > HOT { " is-hot" } else { "" };
-            let angle = |gone: f64| format!("rotate({}deg)", px(gone * 360.0));
-            let halves = with_half(&turns);
+            let hot = if *now > EXPIRY_WARNING_FRACTION {
+                " is-hot"
+            } else {
+                ""
+            };
+            let angle = |elapsed: f64| format!("rotate({}deg)", px(elapsed * 360.0));
+            let halves = insert_half_keyframe(&turns);
             set_class(&first, &format!("d-arc{hot}"));
-            scene.play(&first, "transform", &halves, |gone| angle(gone.min(0.5)));
+            scene.play(&first, "transform", &halves, |elapsed| {
+                angle(elapsed.min(0.5))
+            });
             set_class(&second, &format!("d-arc{hot}"));
-            if turns.iter().any(|(_, gone)| *gone > 0.5) {
-                scene.play(&second, "transform", &halves, |gone| {
-                    angle((gone - 0.5).max(0.0))
+            if turns.iter().any(|(_, elapsed)| *elapsed > 0.5) {
+                scene.play(&second, "transform", &halves, |elapsed| {
+                    angle((elapsed - 0.5).max(0.0))
                 });
             }
             set_class(&head, &format!("d-head{hot}"));
@@ -266,7 +277,7 @@ impl Painter {
         }
     }
 
-    fn messages(&mut self, scene: &mut Scene<'_>, frame: &Frame) {
+    fn paint_messages(&mut self, scene: &mut Scene<'_>, frame: &Frame) {
         let layer = scene.document.get_element_by_id("messages");
         let (Some(layer), Some(geometry)) = (layer, self.geometry.clone()) else {
             return;
@@ -285,13 +296,13 @@ impl Painter {
     ) {
         let flights: Vec<Flight> = self.motion.dots(scene.play).cloned().collect();
         let picked = layer.get_attribute("data-picked").unwrap_or_default();
-        let is_there = |id: &MessageKey| flights.iter().any(|one| key(&one.message) == *id);
-        keep(&mut self.dots, layer, is_there);
+        let is_present = |id: &MessageKey| flights.iter().any(|item| key(&item.message) == *id);
+        retain_drawn(&mut self.dots, layer, is_present);
         for Flight { message, end, .. } in &flights {
             let id = key(message);
             if !self.dots.contains_key(&id) {
                 let path = geometry
-                    .way(message.from, message.to, LANE)
+                    .link_ends(message.from, message.to, LANE)
                     .map(MessagePath::new);
                 let drawn = path.and_then(|path| {
                     message_shape::create(scene.document, layer, message, path, &self.labels, None)
@@ -302,15 +313,19 @@ impl Painter {
                 continue;
             };
             let at = |instant| match progress(message, instant) {
-                at if self.reduced && frame.pace.running => rest(at),
+                at if self.reduced && frame.pace.running => snap_progress(at),
                 at => at,
             };
             let is_picked = !picked.is_empty() && picked == name(id);
-            set(&drawn.group, "data-at", &decimals(at(scene.play.from), 4));
-            let is_new = frame.now.since(message.sent) < NEW_US;
-            set(&drawn.group, "data-new", yes(is_new));
-            set(&drawn.group, "data-held", variants::holder(message.held));
-            set(&drawn.group, "data-picked", yes(is_picked));
+            set_attr(&drawn.group, "data-at", &decimals(at(scene.play.from), 4));
+            let is_new = frame.now.since(message.sent) < NEW_MESSAGE_US;
+            set_attr(&drawn.group, "data-new", bool_attr(is_new));
+            set_attr(
+                &drawn.group,
+                "data-held",
+                variants::holder_name(message.held),
+            );
+            set_attr(&drawn.group, "data-picked", bool_attr(is_picked));
             let play = scene.play;
             let mut stops = Vec::new();
             if message.sent > play.from {
@@ -321,12 +336,16 @@ impl Painter {
             stops.push((play.share(begin), at(begin), 1.0));
             match end {
                 Some(end) => {
-                    let (share, there) = (play.share(end), at(end));
-                    stops.extend([(share, there, 1.0), (share, there, 0.0), (1.0, there, 0.0)]);
+                    let (share, position) = (play.share(end), at(end));
+                    stops.extend([
+                        (share, position, 1.0),
+                        (share, position, 0.0),
+                        (1.0, position, 0.0),
+                    ]);
                 }
                 None => stops.push((1.0, at(play.to), 1.0)),
             }
-            place(scene, drawn, &stops);
+            animate_message(scene, drawn, &stops);
         }
     }
 
@@ -340,18 +359,23 @@ impl Painter {
         // A frame from before that instant belongs to another run.
         let is_other_run = frame.now < self.prepared;
         let is_shown = |lost: &&LostMessage| is_other_run || lost.at > self.prepared;
-        let lost = frame.lost.iter().rev().filter(is_shown).take(LOST_MAX);
+        let lost = frame
+            .lost
+            .iter()
+            .rev()
+            .filter(is_shown)
+            .take(MAX_LOST_MARKS);
         let lost: Vec<&LostMessage> = lost.collect();
-        let is_there = |id: &MessageKey| lost.iter().any(|lost| key(&lost.message) == *id);
-        keep(&mut self.lost, layer, is_there);
+        let is_present = |id: &MessageKey| lost.iter().any(|lost| key(&lost.message) == *id);
+        retain_drawn(&mut self.lost, layer, is_present);
         for lost in lost {
             let (message, id) = (&lost.message, key(&lost.message));
-            let ends = geometry.way(message.from, message.to, LANE);
+            let ends = geometry.link_ends(message.from, message.to, LANE);
             let Some((path, ends)) = ends.map(|ends| (MessagePath::new(ends), ends)) else {
                 continue;
             };
             if !self.lost.contains_key(&id) {
-                let (document, reason) = (scene.document, Some(variants::loss(lost.reason)));
+                let (document, reason) = (scene.document, Some(variants::loss_name(lost.reason)));
                 let drawn =
                     message_shape::create(document, layer, message, path, &self.labels, reason);
                 self.lost.extend(drawn.map(|drawn| (id, drawn)));
@@ -359,13 +383,13 @@ impl Painter {
             let Some(drawn) = self.lost.get(&id) else {
                 continue;
             };
-            let (play, there) = (scene.play, lost_at(geometry, ends, lost.reason));
+            let (play, position) = (scene.play, loss_position(geometry, ends, lost.reason));
             let fades = |at: VirtualTime| {
-                let age = at.since(lost.at) as f64 / LOST_SHOWN_US as f64;
-                (play.share(at), there, (1.0 - age * age).max(0.0))
+                let age = at.since(lost.at) as f64 / LOST_RETENTION_US as f64;
+                (play.share(at), position, (1.0 - age * age).max(0.0))
             };
             let begins = play.share(lost.at);
-            let before = [(0.0, there, 0.0), (begins, there, 0.0)];
+            let before = [(0.0, position, 0.0), (begins, position, 0.0)];
             let before = if lost.at > play.from {
                 &before[..]
             } else {
@@ -373,9 +397,9 @@ impl Painter {
             };
             let after = [
                 fades(lost.at.max(play.from)),
-                (1.0, there, fades(play.to).2),
+                (1.0, position, fades(play.to).2),
             ];
-            place(scene, drawn, &[before, &after].concat());
+            animate_message(scene, drawn, &[before, &after].concat());
         }
     }
 
@@ -386,14 +410,14 @@ impl Painter {
         let Span { begin_ms, ms } = scene.span;
         for message in self.motion.flashes(since) {
             let way = (message.from, message.to);
-            let Some(ends) = geometry.way(way.0, way.1, LANE).map(MessagePath::new) else {
+            let Some(ends) = geometry.link_ends(way.0, way.1, LANE).map(MessagePath::new) else {
                 continue;
             };
             if !self.flashes.contains_key(&way)
-                && let Some(line) = message_shape::element(scene.document, layer, "path")
+                && let Some(line) = message_shape::append_element(scene.document, layer, "path")
             {
-                set(&line, "d", &ends.line());
-                set(&line, "transform", &ends.placed());
+                set_attr(&line, "d", &ends.line());
+                set_attr(&line, "transform", &ends.transform());
                 let (lit_ms, next_ms) = (f64::NEG_INFINITY, None);
                 self.flashes.insert(
                     way,
@@ -421,25 +445,25 @@ impl Painter {
 
 impl Flash {
     /// The brightness at a real instant, 0 to 1.
-    fn light(&self, at_ms: f64) -> f64 {
+    fn brightness(&self, at_ms: f64) -> f64 {
         (1.0 - (at_ms - self.lit_ms) / FADE_MS).clamp(0.0, 1.0)
     }
 
     /// Whether a message sent at this instant would make it visibly brighter.
     fn is_dim(&self, at_ms: f64) -> bool {
-        self.next_ms.is_none() && self.light(at_ms) < 0.75
+        self.next_ms.is_none() && self.brightness(at_ms) < 0.75
     }
 
     fn play(&mut self, scene: &mut Scene<'_>) {
         let Span { begin_ms, ms } = scene.span;
-        let mut stops = vec![(0.0, self.light(begin_ms))];
+        let mut stops = vec![(0.0, self.brightness(begin_ms))];
         if let Some(next_ms) = self.next_ms.take() {
             let share = ((next_ms - begin_ms) / ms.max(1.0)).clamp(0.0, 1.0);
-            stops.push((share, self.light(next_ms)));
+            stops.push((share, self.brightness(next_ms)));
             self.lit_ms = next_ms;
             stops.push((share, 1.0));
         }
-        stops.push((1.0, self.light(begin_ms + ms)));
+        stops.push((1.0, self.brightness(begin_ms + ms)));
         if stops.iter().any(|(_, light)| *light > 0.0) {
             scene.play(&self.line, "opacity", &stops, |light| decimals(light, 2));
         }
@@ -447,13 +471,13 @@ impl Flash {
 }
 
 /// Removes drawn messages that are gone.
-fn keep(
-    drawn: &mut SortedMap<MessageKey, Drawn>,
+fn retain_drawn(
+    drawn: &mut SortedMap<MessageKey, DrawnMessage>,
     layer: &Element,
-    is: impl Fn(&MessageKey) -> bool,
+    should_keep: impl Fn(&MessageKey) -> bool,
 ) {
     drawn.retain(|id, drawn| {
-        let keeps = is(id) && layer.contains(Some(&drawn.group));
+        let keeps = should_keep(id) && layer.contains(Some(&drawn.group));
         if !keeps {
             drawn.group.remove();
         }
@@ -462,47 +486,47 @@ fn keep(
 }
 
 /// Adds a keyframe where the timer is half over: there its ring changes from one half to the other.
-fn with_half(turns: &[(f64, f64)]) -> Vec<(f64, f64)> {
+fn insert_half_keyframe(turns: &[(f64, f64)]) -> Vec<(f64, f64)> {
     let mut all: Vec<(f64, f64)> = Vec::new();
-    for &(at, gone) in turns {
+    for &(at, elapsed) in turns {
         if let Some(&(from, before)) = all.last()
             && before < 0.5
-            && gone > 0.5
+            && elapsed > 0.5
         {
-            let share = (0.5 - before) / (gone - before);
+            let share = (0.5 - before) / (elapsed - before);
             all.push((from + (at - from) * share, 0.5));
         }
-        all.push((at, gone));
+        all.push((at, elapsed));
     }
     all
 }
 
 /// Where on its path a message was lost, 0 to 1.
-fn lost_at(geometry: &Geometry, (a, b): (Point, Point), reason: LossReason) -> f64 {
+fn loss_position(geometry: &Geometry, (a, b): (Point, Point), reason: LossReason) -> f64 {
     match reason {
         LossReason::Cut => geometry.partition_share(a, b).unwrap_or(0.5),
-        LossReason::Chance | LossReason::Hand => 0.5,
+        LossReason::Random | LossReason::User => 0.5,
         LossReason::Full => 0.06,
         LossReason::Down => 0.94,
     }
 }
 
 /// Moves a message along its path.
-fn place(scene: &mut Scene<'_>, drawn: &Drawn, stops: &[Stop]) {
+fn animate_message(scene: &mut Scene<'_>, drawn: &DrawnMessage, stops: &[Keyframe]) {
     let (path, clear) = (drawn.path, drawn.clear);
     let share = |at: f64| clear + at * (1.0 - 2.0 * clear);
-    scene.travel(&drawn.carry, stops, |at| {
-        let point = path.from.towards(path.to, share(at));
+    scene.animate_position(&drawn.pill, stops, |at| {
+        let point = path.from.lerp(path.to, share(at));
         format!("translate({}px,{}px)", px(point.x), px(point.y))
     });
     if let Some(trail) = &drawn.trail {
-        scene.travel(trail, stops, |at| {
+        scene.animate_position(trail, stops, |at| {
             format!("scaleX({})", decimals(share(at), 4))
         });
     }
 }
 
-fn clock(document: &Document, shown: VirtualTime) {
+fn update_clock(document: &Document, shown: VirtualTime) {
     let text = seconds(shown.get());
     for id in ["clock", "lanes-now"] {
         let Some(clock) = document.get_element_by_id(id) else {
@@ -510,19 +534,19 @@ fn clock(document: &Document, shown: VirtualTime) {
         };
         if clock.text_content().as_deref() != Some(&text) {
             clock.set_text_content(Some(&text));
-            set(&clock, "data-now", &shown.get().to_string());
+            set_attr(&clock, "data-now", &shown.get().to_string());
         }
     }
 }
 
 /// Moves the background of the timeline so that the shown instant stays at its right edge.
-fn lanes(scene: &mut Scene<'_>) {
-    let Some(ground) = scene.document.get_element_by_id("lanes-ground") else {
+fn animate_timeline(scene: &mut Scene<'_>) {
+    let Some(background) = scene.document.get_element_by_id("lanes-ground") else {
         return;
     };
     // Parse with the browser to keep the float parser's tables out of the binary.
     let number = |name: &str| {
-        ground
+        background
             .get_attribute(name)
             .map(|text| js_sys::parse_float(&text))
     };
@@ -534,15 +558,15 @@ fn lanes(scene: &mut Scene<'_>) {
     let (from, to) = (x(scene.play.from), x(scene.play.to));
     // Browsers can reuse a layer this large only if it moves by whole pixels. It moves slowly, so
     // updating it on every other step is enough.
-    let pictures = scene.span.pictures();
+    let step_count = scene.span.step_count();
     let stop = |nth: u32| {
-        let share = |nth: u32| f64::from(nth) / pictures;
-        let is_last = f64::from(nth) >= pictures;
+        let share = |nth: u32| f64::from(nth) / step_count;
+        let is_last = f64::from(nth) >= step_count;
         let moved = share(if is_last { nth } else { nth - nth % 2 });
         (share(nth), (from + (to - from) * moved).round())
     };
-    let stops: Vec<(f64, f64)> = (0..=pictures as u32).map(stop).collect();
-    scene.play(&ground, "transform", &stops, |x| {
+    let stops: Vec<(f64, f64)> = (0..=step_count as u32).map(stop).collect();
+    scene.play(&background, "transform", &stops, |x| {
         format!("translateX({}px)", px(x))
     });
 }
@@ -550,11 +574,11 @@ fn lanes(scene: &mut Scene<'_>) {
 /// Sets the classes of an element if they changed.
 fn set_class(element: &Element, classes: &str) {
     if element.get_attribute("class").as_deref() != Some(classes) {
-        set(element, "class", classes);
+        set_attr(element, "class", classes);
     }
 }
 
 /// Sets an attribute. This fails only for invalid names.
-fn set(element: &Element, name: &str, value: &str) {
+fn set_attr(element: &Element, name: &str, value: &str) {
     let _ = element.set_attribute(name, value);
 }

@@ -41,7 +41,7 @@ const STEP_MS: f64 = 32.5;
 impl Span {
     /// The number of evenly spaced animation steps in this span.
     #[must_use]
-    pub fn pictures(self) -> f64 {
+    pub fn step_count(self) -> f64 {
         (self.ms / STEP_MS).round().max(1.0)
     }
 }
@@ -61,20 +61,20 @@ pub fn animate(element: &Element, values: &[Values<'_>], offsets: &[f64], span: 
     for (name, values) in values {
         let values = values.iter().chain(values.last());
         let values: Array = values.map(|value| JsValue::from_str(value)).collect();
-        put(&keyframes, name, &values);
+        set_property(&keyframes, name, &values);
     }
     let offsets = offsets.iter().map(|at| at / DURATION_FACTOR).chain([1.0]);
     let offsets: Array = offsets.map(JsValue::from_f64).collect();
-    put(&keyframes, "offset", &offsets);
+    set_property(&keyframes, "offset", &offsets);
     let options = Object::new();
-    let pictures = span.pictures() * DURATION_FACTOR;
-    put(&options, "duration", &(span.ms * DURATION_FACTOR).into());
-    put(
+    let step_count = span.step_count() * DURATION_FACTOR;
+    set_property(&options, "duration", &(span.ms * DURATION_FACTOR).into());
+    set_property(
         &options,
         "easing",
-        &format!("steps({})", px(pictures)).into(),
+        &format!("steps({})", px(step_count)).into(),
     );
-    put(&options, "fill", &"both".into());
+    set_property(&options, "fill", &"both".into());
     let animation = element
         .unchecked_ref::<Animated>()
         .animate(&keyframes, &options);
@@ -82,7 +82,7 @@ pub fn animate(element: &Element, values: &[Values<'_>], offsets: &[f64], span: 
     animation
 }
 
-fn put(object: &Object, name: &str, value: &JsValue) {
+fn set_property(object: &Object, name: &str, value: &JsValue) {
     // A plain object accepts any property.
     let _ = Reflect::set(object, &JsValue::from_str(name), value);
 }

@@ -18,14 +18,14 @@ use crate::{
     update::Effect,
 };
 
-const THEME: &str = "raft-playground-theme";
-const LANG: &str = "raft-playground-lang";
-const LETTERS: &str = "raft-playground-letters";
-const PROJECTOR: &str = "raft-playground-projector";
-const WELCOME: &str = "raft-playground-welcome";
-const LESSON: &str = "raft-playground-lesson";
+const THEME_KEY: &str = "raft-playground-theme";
+const LANG_KEY: &str = "raft-playground-lang";
+const LETTER_SHORTCUTS_KEY: &str = "raft-playground-letters";
+const PROJECTOR_KEY: &str = "raft-playground-projector";
+const WELCOME_KEY: &str = "raft-playground-welcome";
+const LESSON_KEY: &str = "raft-playground-lesson";
 /// Maximum size of a recording, in bytes.
-const RECORDING_MAX: f64 = 64e6;
+const MAX_RECORDING_BYTES: f64 = 64e6;
 /// The magic bytes of a recording and of a WebAssembly module.
 const RECORDING_MAGIC: &[u8] = b"RPrc";
 const MODULE_MAGIC: &[u8] = b"\0asm";
@@ -39,26 +39,26 @@ extern "C" {
     fn request(address: &str) -> Promise;
 
     /// A minimal binding for `Response`.
-    type Fetched;
+    type FetchResponse;
 
     #[wasm_bindgen(method, getter)]
-    fn ok(this: &Fetched) -> bool;
+    fn ok(this: &FetchResponse) -> bool;
 
     #[wasm_bindgen(method)]
-    fn text(this: &Fetched) -> Promise;
+    fn text(this: &FetchResponse) -> Promise;
 
     #[wasm_bindgen(method)]
-    fn blob(this: &Fetched) -> Promise;
+    fn blob(this: &FetchResponse) -> Promise;
 
     /// A minimal binding for `ClipboardEvent`.
-    pub type Pasting;
-    type Clip;
+    pub type PasteEvent;
+    type ClipboardData;
 
     #[wasm_bindgen(method, getter, js_name = clipboardData)]
-    fn clipboard_data(this: &Pasting) -> Option<Clip>;
+    fn clipboard_data(this: &PasteEvent) -> Option<ClipboardData>;
 
     #[wasm_bindgen(method, js_name = getData)]
-    fn get_data(this: &Clip, kind: &str) -> String;
+    fn get_data(this: &ClipboardData, kind: &str) -> String;
 
     /// A minimal binding for a file input.
     type FileField;
@@ -89,7 +89,7 @@ extern "C" {
 /// Panics if not running in a page.
 #[must_use]
 pub fn window() -> Window {
-    web_sys::window().expect("the app runs in a page")
+    web_sys::window().expect("no global window")
 }
 
 /// The page's `document`.
@@ -99,7 +99,7 @@ pub fn window() -> Window {
 /// Panics if not running in a page.
 #[must_use]
 pub fn document() -> Document {
-    window().document().expect("a page has a document")
+    window().document().expect("window has no document")
 }
 
 /// Real milliseconds since the page was loaded.
@@ -150,7 +150,7 @@ pub fn run_url(recording: Option<&str>) -> String {
 
 /// Parses the page's URL parameters.
 #[must_use]
-pub fn setup() -> Setup {
+pub fn read_setup() -> Setup {
     let search = window().location().search().unwrap_or_default();
     let Ok(params) = UrlSearchParams::new_with_str(&search) else {
         return Setup::default();
@@ -164,22 +164,22 @@ pub fn setup() -> Setup {
     }
     let hash = window().location().hash().unwrap_or_default();
     let mut setup = Setup::from_pairs(pairs);
-    if let Some(run) = protocol::link::run_of(&hash) {
+    if let Some(run) = protocol::link::decode_fragment(&hash) {
         setup.run = Some(OtherRun::Recording(run));
     }
     setup
 }
 
-fn storage() -> Option<Storage> {
+fn local_storage() -> Option<Storage> {
     window().local_storage().ok().flatten()
 }
 
-fn kept(key: &str) -> Option<String> {
-    storage()?.get_item(key).ok().flatten()
+fn load_preference(key: &str) -> Option<String> {
+    local_storage()?.get_item(key).ok().flatten()
 }
 
-fn keep(key: &str, value: &str) {
-    if let Some(storage) = storage() {
+fn save_preference(key: &str, value: &str) {
+    if let Some(storage) = local_storage() {
         // If the storage is full or blocked, the choice is not remembered.
         let _ = storage.set_item(key, value);
     }
@@ -190,57 +190,57 @@ fn keep(key: &str, value: &str) {
 pub fn initial_theme(setup: &Setup) -> Theme {
     setup
         .theme
-        .or_else(|| Theme::named(&kept(THEME)?))
+        .or_else(|| Theme::from_name(&load_preference(THEME_KEY)?))
         .unwrap_or_default()
 }
 
 /// The initial language: from the URL, the saved preference, or the browser.
 #[must_use]
-pub fn first_lang(setup: &Setup) -> Lang {
-    let system = || Lang::tagged(&window().navigator().language()?);
+pub fn initial_lang(setup: &Setup) -> Lang {
+    let system = || Lang::from_tag(&window().navigator().language()?);
     setup
         .lang
-        .or_else(|| Lang::tagged(&kept(LANG)?))
+        .or_else(|| Lang::from_tag(&load_preference(LANG_KEY)?))
         .or_else(system)
         .unwrap_or_default()
 }
 
 /// The saved preference for single-character shortcuts.
 #[must_use]
-pub fn first_letters() -> bool {
-    kept(LETTERS).as_deref() != Some("off")
+pub fn initial_letter_shortcuts() -> bool {
+    load_preference(LETTER_SHORTCUTS_KEY).as_deref() != Some("off")
 }
 
 /// The saved preference for projector mode.
 #[must_use]
-pub fn first_projector() -> bool {
-    kept(PROJECTOR).as_deref() == Some("on")
+pub fn initial_projector_mode() -> bool {
+    load_preference(PROJECTOR_KEY).as_deref() == Some("on")
 }
 
 /// Whether to show the welcome: by default, until the user dismisses it in this browser. Tests must
 /// opt in.
 #[must_use]
-pub fn first_welcome(setup: &Setup) -> bool {
-    let is_new = || !setup.hooks && kept(WELCOME).is_none();
+pub fn should_show_welcome(setup: &Setup) -> bool {
+    let is_new = || !setup.hooks && load_preference(WELCOME_KEY).is_none();
     setup.welcome.unwrap_or_else(is_new)
 }
 
-/// Fetches a custom file, or loads the one that the user last dropped. `then` receives `None` on
-/// failure.
-pub fn fetch_file(address: &str, then: impl FnOnce(Option<String>) + 'static) {
+/// Fetches a custom file, or loads the one that the user last dropped. `callback` receives `None`
+/// on failure.
+pub fn fetch_file(address: &str, callback: impl FnOnce(Option<String>) + 'static) {
     match address == OWN_FILE {
-        true => then(kept(LESSON)),
-        false => fetch(address, then),
+        true => callback(load_preference(LESSON_KEY)),
+        false => fetch(address, callback),
     }
 }
 
 /// Turns larger text and stronger lines for a projector on or off.
-pub fn project(on: bool) {
-    mark("data-scale", if on { "projector" } else { "usual" });
+pub fn set_projector_mode(on: bool) {
+    set_root_attribute("data-scale", if on { "projector" } else { "usual" });
 }
 
 /// Sets an attribute of the document's root.
-pub fn mark(name: &str, value: &str) {
+pub fn set_root_attribute(name: &str, value: &str) {
     let root = document().document_element();
     let root = root.filter(|root| root.get_attribute(name).as_deref() != Some(value));
     if let Some(root) = root {
@@ -257,37 +257,39 @@ pub fn enable_styles() {
 
 /// Applies `theme` to the document.
 pub fn apply_theme(theme: Theme) {
-    mark("data-theme", theme.name());
+    set_root_attribute("data-theme", theme.name());
 }
 
 /// Performs effects that need only the browser.
 pub fn run_effects(effect: &Effect) {
     match effect {
         Effect::Theme(theme) => {
-            keep(THEME, theme.name());
+            save_preference(THEME_KEY, theme.name());
             apply_theme(*theme);
         }
         Effect::Lang(lang) => {
-            keep(LANG, lang.name());
-            mark("lang", lang.name());
+            save_preference(LANG_KEY, lang.name());
+            set_root_attribute("lang", lang.name());
         }
-        Effect::Letters(on) => keep(LETTERS, if *on { "on" } else { "off" }),
+        Effect::Letters(on) => {
+            save_preference(LETTER_SHORTCUTS_KEY, if *on { "on" } else { "off" })
+        }
         Effect::Projector(on) => {
-            keep(PROJECTOR, if *on { "on" } else { "off" });
-            project(*on);
+            save_preference(PROJECTOR_KEY, if *on { "on" } else { "off" });
+            set_projector_mode(*on);
         }
-        Effect::Welcomed => keep(WELCOME, "seen"),
-        Effect::KeepFile(text) => keep(LESSON, text),
+        Effect::DismissWelcome => save_preference(WELCOME_KEY, "seen"),
+        Effect::StoreFile(text) => save_preference(LESSON_KEY, text),
         Effect::Reload => {
             let _ = window().location().reload();
         }
-        Effect::Go(address) => {
+        Effect::Navigate(address) => {
             let _ = window().location().assign(address);
         }
-        Effect::GoInstead(address) => {
+        Effect::Redirect(address) => {
             let _ = window().location().replace(address);
         }
-        Effect::Address(address) => {
+        Effect::ReplaceUrl(address) => {
             // A sandboxed frame cannot change its URL.
             if let Ok(history) = window().history() {
                 let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(address));
@@ -310,16 +312,16 @@ pub fn run_effects(effect: &Effect) {
         }
         Effect::Save { name, bytes } => {
             // A frame without download permission ignores the click.
-            let _ = save(name, bytes);
+            let _ = download_file(name, bytes);
         }
         Effect::Send(_)
-        | Effect::Tell(_)
-        | Effect::TellLink(..)
-        | Effect::TellRefusal(..)
+        | Effect::PostToHost(_)
+        | Effect::SendLinkToHost(..)
+        | Effect::RejectHostRequest(..)
         | Effect::Finder(_)
         | Effect::ReadLog(_)
         | Effect::EndLog
-        | Effect::PlayOn
+        | Effect::AdvancePlayback
         | Effect::Lab(_)
         | Effect::LabFile(_)
         | Effect::Lesson(_)
@@ -348,7 +350,7 @@ fn run_script(
     })
 }
 
-fn save(name: &str, bytes: &[u8]) -> Result<(), JsValue> {
+fn download_file(name: &str, bytes: &[u8]) -> Result<(), JsValue> {
     let parts = Array::of1(&Uint8Array::from(bytes));
     let kind = BlobPropertyBag::new();
     kind.set_type("application/octet-stream");
@@ -358,7 +360,7 @@ fn save(name: &str, bytes: &[u8]) -> Result<(), JsValue> {
     anchor.set_href(&url);
     anchor.set_download(name);
     anchor.click();
-    later(60_000, move || {
+    set_timeout(60_000, move || {
         let _ = Url::revoke_object_url(&url);
     });
     Ok(())
@@ -366,7 +368,7 @@ fn save(name: &str, bytes: &[u8]) -> Result<(), JsValue> {
 
 /// The pasted text; empty if the browser does not provide it.
 #[must_use]
-pub fn pasted(event: &Pasting) -> String {
+pub fn pasted_text(event: &PasteEvent) -> String {
     let clip = event.clipboard_data();
     clip.map(|clip| clip.get_data("text")).unwrap_or_default()
 }
@@ -392,19 +394,19 @@ pub fn chosen_files(event: &web_sys::Event) -> Option<Array> {
 }
 
 /// Reads the files that the user chose in a file input.
-pub fn read_chosen(event: &web_sys::Event, then: impl FnOnce(Chosen) + 'static) {
+pub fn read_chosen(event: &web_sys::Event, callback: impl FnOnce(Chosen) + 'static) {
     if let Some(files) = chosen_files(event) {
-        open(&files, then);
+        open_files(&files, callback);
     }
 }
 
 /// Listens for files dropped anywhere on the page.
-pub fn listen_for_files(then: impl Fn(Chosen) + Clone + 'static) {
-    listen_for_drops(Box::new(move |files| open(&files, then.clone())));
+pub fn listen_for_files(callback: impl Fn(Chosen) + Clone + 'static) {
+    listen_for_drops(Box::new(move |files| open_files(&files, callback.clone())));
 }
 
 /// Like [`listen_for_files`], but passes the files unread.
-pub fn listen_for_drops(then: Box<dyn Fn(Array)>) {
+pub fn listen_for_drops(callback: Box<dyn Fn(Array)>) {
     let has_files = |drag: &Drag| {
         let data = drag.data_transfer();
         data.filter(|data| data.types().includes(&JsValue::from_str("Files"), 0))
@@ -418,13 +420,13 @@ pub fn listen_for_drops(then: Box<dyn Fn(Array)>) {
     listen("drop", move |drag: Drag| {
         if let Some(files) = has_files(&drag).and_then(|data| data.files()) {
             drag.prevent_default();
-            then(files);
+            callback(files);
         }
     });
 }
 
 /// The first four bytes of a file, which identify its format.
-async fn magic(file: &Blob) -> Result<Vec<u8>, JsValue> {
+async fn read_magic(file: &Blob) -> Result<Vec<u8>, JsValue> {
     let start = file.slice_with_f64_and_f64(0.0, 4.0)?;
     let start = JsFuture::from(start.array_buffer()).await?;
     Ok(Uint8Array::new(&start).to_vec())
@@ -432,11 +434,11 @@ async fn magic(file: &Blob) -> Result<Vec<u8>, JsValue> {
 
 /// The bytes of a recording, or `None` for any other file. Never resolves if another engine version
 /// opens it.
-async fn recording_of(file: &Blob) -> Result<Option<Vec<u8>>, JsValue> {
-    if file.size() > RECORDING_MAX {
+async fn read_recording(file: &Blob) -> Result<Option<Vec<u8>>, JsValue> {
+    if file.size() > MAX_RECORDING_BYTES {
         return Ok(None);
     }
-    if magic(file).await? != RECORDING_MAGIC {
+    if read_magic(file).await? != RECORDING_MAGIC {
         return Ok(None);
     }
     JsFuture::from(forward_run(file)).await?;
@@ -444,25 +446,25 @@ async fn recording_of(file: &Blob) -> Result<Option<Vec<u8>>, JsValue> {
     Ok(Some(Uint8Array::new(&bytes).to_vec()))
 }
 
-/// Fetches a recording from a URL, which may be cross-origin. On failure, `then` receives the
+/// Fetches a recording from a URL, which may be cross-origin. On failure, `callback` receives the
 /// reason.
-pub fn fetch_recording(address: String, then: impl FnOnce(Result<Vec<u8>, String>) + 'static) {
+pub fn fetch_recording(address: String, callback: impl FnOnce(Result<Vec<u8>, String>) + 'static) {
     let fetched = async move {
         let response = JsFuture::from(request(&resolve_url(&address)?)).await?;
-        let response: Fetched = response.unchecked_into();
+        let response: FetchResponse = response.unchecked_into();
         if !response.ok() {
             return Ok(None);
         }
         let file = JsFuture::from(response.blob()).await?;
-        recording_of(&file.unchecked_into()).await
+        read_recording(&file.unchecked_into()).await
     };
     spawn_local(async move {
         let found = fetched.await.map_err(|error| error_message(&error));
-        then(found.and_then(|found| found.ok_or_else(|| "the file is no recording".to_owned())));
+        callback(found.and_then(|found| found.ok_or_else(|| "not a recording file".to_owned())));
     });
 }
 
-fn open(files: &Array, then: impl FnOnce(Chosen) + 'static) {
+fn open_files(files: &Array, callback: impl FnOnce(Chosen) + 'static) {
     // The file list is live and only array-like, so copy it.
     let files = Array::from(files);
     let Ok(first) = files.get(0).dyn_into::<Blob>() else {
@@ -470,45 +472,45 @@ fn open(files: &Array, then: impl FnOnce(Chosen) + 'static) {
     };
     spawn_local(async move {
         // The file may have been deleted by now; it counts as empty.
-        if let Ok(Some(bytes)) = recording_of(&first).await {
-            return then(Chosen::Recording(bytes));
+        if let Ok(Some(bytes)) = read_recording(&first).await {
+            return callback(Chosen::Recording(bytes));
         }
         let is_program = |start: Vec<u8>| start == MODULE_MAGIC || start == RUN_MAGIC;
-        if magic(&first).await.is_ok_and(is_program) {
-            return then(Chosen::Program(files));
+        if read_magic(&first).await.is_ok_and(is_program) {
+            return callback(Chosen::Program(files));
         }
         let name = js_sys::Reflect::get(&first, &"name".into()).ok();
         let name = name.and_then(|name| name.as_string());
         if name.is_some_and(|name| name.ends_with(".toml"))
             && let Ok(text) = JsFuture::from(first.text()).await
         {
-            return then(Chosen::Scenario(text.as_string().unwrap_or_default()));
+            return callback(Chosen::Scenario(text.as_string().unwrap_or_default()));
         }
-        then(Chosen::Logs(files));
+        callback(Chosen::Logs(files));
     });
 }
 
-/// Fetches a text file relative to the page. `then` receives `None` on failure.
-pub fn fetch(file: impl Into<String>, then: impl FnOnce(Option<String>) + 'static) {
+/// Fetches a text file relative to the page. `callback` receives `None` on failure.
+pub fn fetch(file: impl Into<String>, callback: impl FnOnce(Option<String>) + 'static) {
     let file = file.into();
-    spawn_local(async move { then(text_of(&file).await.ok().flatten()) });
+    spawn_local(async move { callback(fetch_text(&file).await.ok().flatten()) });
 }
 
-/// Fetches text files next to the page. `then` gets `None` if any of them is unavailable.
-pub fn fetch_all(files: Vec<String>, then: impl FnOnce(Option<Vec<String>>) + 'static) {
+/// Fetches text files next to the page. `callback` gets `None` if any of them is unavailable.
+pub fn fetch_all(files: Vec<String>, callback: impl FnOnce(Option<Vec<String>>) + 'static) {
     let all = async move {
         let mut texts = Vec::new();
         for file in &files {
-            texts.push(text_of(file).await.ok()??);
+            texts.push(fetch_text(file).await.ok()??);
         }
         Some(texts)
     };
-    spawn_local(async move { then(all.await) });
+    spawn_local(async move { callback(all.await) });
 }
 
-async fn text_of(file: &str) -> Result<Option<String>, JsValue> {
+async fn fetch_text(file: &str) -> Result<Option<String>, JsValue> {
     let response = JsFuture::from(request(&resolve_url(file)?)).await?;
-    let response: Fetched = response.unchecked_into();
+    let response: FetchResponse = response.unchecked_into();
     if !response.ok() {
         return Ok(None);
     }
@@ -516,7 +518,7 @@ async fn text_of(file: &str) -> Result<Option<String>, JsValue> {
 }
 
 /// Calls `action` after `ms` real milliseconds.
-pub fn later(ms: i32, action: impl FnOnce() + 'static) {
+pub fn set_timeout(ms: i32, action: impl FnOnce() + 'static) {
     let action = Closure::once_into_js(action);
     let _ =
         window().set_timeout_with_callback_and_timeout_and_arguments_0(action.unchecked_ref(), ms);
@@ -535,7 +537,7 @@ pub fn warn(text: &str) {
 
 /// Whether a media query matches.
 #[must_use]
-pub fn media(query: &str) -> bool {
+pub fn matches_media(query: &str) -> bool {
     window()
         .match_media(query)
         .ok()
@@ -545,7 +547,7 @@ pub fn media(query: &str) -> bool {
 
 /// The width of the window in pixels.
 #[must_use]
-pub fn width() -> f64 {
+pub fn window_width() -> f64 {
     window()
         .inner_width()
         .ok()

@@ -5,7 +5,7 @@ use wasm_bindgen::prelude::*;
 use web_sys::{MessageEvent, Window};
 use yew::Callback;
 
-use crate::{platform::browser, state::host::MARK, update::Event};
+use crate::{platform::browser, state::host::PREFIX, update::Event};
 
 /// The host page's window.
 #[derive(Debug)]
@@ -17,13 +17,13 @@ impl HostWindow {
     pub fn listen(events: &Callback<Event>) -> Option<Self> {
         let page = browser::window();
         let window = page.parent().ok().flatten()?;
-        let (around, events) = (window.clone(), events.clone());
+        let (host_window, events) = (window.clone(), events.clone());
         browser::listen("message", move |event: MessageEvent| {
             let source = event.source().map(JsValue::from);
             let is_from = |window: &Window| source.as_ref() == Some(window.as_ref());
-            let is_known = is_from(&around) || is_from(&page);
+            let is_known = is_from(&host_window) || is_from(&page);
             let text = event.data().as_string();
-            if let Some(text) = text.filter(|text| is_known && text.starts_with(MARK)) {
+            if let Some(text) = text.filter(|text| is_known && text.starts_with(PREFIX)) {
                 events.emit(Event::Host(text));
             }
         });

@@ -17,9 +17,9 @@ pub fn listen(explain: Callback<Option<Explanation>>) {
     let last = Rc::new(RefCell::new(None));
     let on_pointer = move |event: Event| {
         let target = event.target().and_then(|target| target.dyn_into().ok());
-        let now = target.and_then(|target: Element| about(&target));
-        if last.replace(now.clone()) != now {
-            explain.emit(now);
+        let current = target.and_then(|target: Element| explanation_for(&target));
+        if last.replace(current.clone()) != current {
+            explain.emit(current);
         }
     };
     let on_pointer = Rc::new(on_pointer);
@@ -32,13 +32,13 @@ pub fn listen(explain: Callback<Option<Explanation>>) {
 
 /// The topic of the clicked element, if it has an explanation.
 #[must_use]
-pub fn clicked(event: &Event) -> Option<Topic> {
+pub fn clicked_topic(event: &Event) -> Option<Topic> {
     let target: Element = event.target()?.dyn_into().ok()?;
     topic_of(&target.closest("[data-about]").ok()??)
 }
 
-fn topic_of(named: &Element) -> Option<Topic> {
-    let text = |name: &str| named.get_attribute(name);
+fn topic_of(element: &Element) -> Option<Topic> {
+    let text = |name: &str| element.get_attribute(name);
     Some(match text("data-about")? {
         entry if entry == "entry" => {
             let number = |name: &str| text(name)?.parse::<u64>().ok();
@@ -49,10 +49,10 @@ fn topic_of(named: &Element) -> Option<Topic> {
     })
 }
 
-fn about(target: &Element) -> Option<Explanation> {
-    let named = target.closest("[data-about]").ok().flatten()?;
-    let topic = topic_of(&named)?;
-    let area = measure::area_of(&named);
+fn explanation_for(target: &Element) -> Option<Explanation> {
+    let element = target.closest("[data-about]").ok().flatten()?;
+    let topic = topic_of(&element)?;
+    let area = measure::area_of(&element);
     let page = measure::area("app").map_or(0.0, |page| page.size.y);
     let is_low = area.corner.y > page * 0.6;
     Some(Explanation {

@@ -7,28 +7,30 @@ use web_sys::{HtmlElement, KeyboardEvent, MouseEvent, NodeList};
 use crate::platform::browser;
 
 /// Dialogs and menus.
-const OVER: &str = ".dialog, .menu";
+const OVERLAY_SELECTOR: &str = ".dialog, .menu";
 /// Elements that the Tab key reaches.
-const STOPS: &str = "a[href], button, input, select, textarea, [tabindex]";
+const TAB_STOP_SELECTOR: &str = "a[href], button, input, select, textarea, [tabindex]";
 /// Groups in which arrow keys move the focus, and their items.
-const GROUPS: &str = ".menu, [role=radiogroup], [role=tablist]";
-const ITEMS: &str = "button.mi, summary.mi, [role=radio], [role=tab]";
+const GROUP_SELECTOR: &str = ".menu, [role=radiogroup], [role=tablist]";
+const ITEM_SELECTOR: &str = "button.mi, summary.mi, [role=radio], [role=tab]";
 
 /// The element that had the focus before a dialog or menu opened.
 #[derive(Debug, Default)]
-pub struct Before(Option<HtmlElement>);
+pub struct SavedFocus(Option<HtmlElement>);
 
-impl Before {
+impl SavedFocus {
     /// Moves the focus into a dialog or menu that has just opened.
     pub fn enter(&mut self) {
-        let Some(over) = first(OVER) else { return };
+        let Some(overlay) = query_first(OVERLAY_SELECTOR) else {
+            return;
+        };
         if self.0.is_none() {
-            self.0 = active().filter(|element| !over.contains(Some(element)));
+            self.0 = active_element().filter(|element| !overlay.contains(Some(element)));
         }
-        let begin = over.query_selector("[data-first]").ok().flatten();
+        let begin = overlay.query_selector("[data-first]").ok().flatten();
         match begin.and_then(|begin| begin.dyn_into::<HtmlElement>().ok()) {
             Some(begin) => drop(begin.focus()),
-            None => focus_whole(&over),
+            None => focus_container(&overlay),
         }
     }
 
@@ -43,27 +45,27 @@ impl Before {
 /// Focuses the blocking screen, but none of its buttons: a user who is typing would press it by
 /// accident.
 pub fn enter_blocking_screen() {
-    if let Some(blocking_screen) = first(".blocking-screen") {
-        focus_whole(&blocking_screen);
+    if let Some(blocking_screen) = query_first(".blocking-screen") {
+        focus_container(&blocking_screen);
     }
 }
 
 /// Focuses the first element that matches `selector`, and returns it.
 pub(super) fn focus(selector: &str) -> Option<HtmlElement> {
-    first(selector).filter(|element| element.focus().is_ok())
+    query_first(selector).filter(|element| element.focus().is_ok())
 }
 
-fn focus_whole(element: &HtmlElement) {
+fn focus_container(element: &HtmlElement) {
     element.set_tab_index(-1);
     let _ = element.focus();
 }
 
-fn first(selector: &str) -> Option<HtmlElement> {
+fn query_first(selector: &str) -> Option<HtmlElement> {
     let found = browser::document().query_selector(selector).ok().flatten();
     found.and_then(|element| element.dyn_into().ok())
 }
 
-fn active() -> Option<HtmlElement> {
+fn active_element() -> Option<HtmlElement> {
     let active = browser::document().active_element()?;
     let element: HtmlElement = active.dyn_into().ok()?;
     (element.tag_name() != "BODY").then_some(element)
@@ -74,7 +76,7 @@ fn active() -> Option<HtmlElement> {
 pub fn release_focus(click: &MouseEvent) {
     // Keyboard-triggered clicks have a `detail` of 0.
     if click.detail() > 0
-        && let Some(button) = active().filter(|element| element.tag_name() == "BUTTON")
+        && let Some(button) = active_element().filter(|element| element.tag_name() == "BUTTON")
     {
         let _ = button.blur();
     }
@@ -82,39 +84,41 @@ pub fn release_focus(click: &MouseEvent) {
 
 /// Handles focus navigation keys. Returns whether the key was handled.
 #[must_use]
-pub fn walk(event: &KeyboardEvent) -> bool {
+pub fn handle_navigation_key(event: &KeyboardEvent) -> bool {
     if event.alt_key() || event.ctrl_key() || event.meta_key() {
         return false;
     }
     match event.key().as_str() {
-        "Tab" => stay_inside(event.shift_key()),
-        "ArrowRight" | "ArrowDown" => step(|at, count| at.map_or(0, |at| (at + 1) % count)),
-        "ArrowLeft" | "ArrowUp" => {
-            step(|at, count| at.map_or(count - 1, |at| (at + count - 1) % count))
+        "Tab" => trap_tab(event.shift_key()),
+        "ArrowRight" | "ArrowDown" => {
+            move_in_group(|at, count| at.map_or(0, |at| (at + 1) % count))
         }
-        "Home" => step(|_, _| 0),
-        "End" => step(|_, count| count - 1),
+        "ArrowLeft" | "ArrowUp" => {
+            move_in_group(|at, count| at.map_or(count - 1, |at| (at + count - 1) % count))
+        }
+        "Home" => move_in_group(|_, _| 0),
+        "End" => move_in_group(|_, count| count - 1),
         _ => false,
     }
 }
 
 /// Keeps the Tab key inside the open dialog or menu.
-fn stay_inside(back: bool) -> bool {
-    let Some(over) = first(OVER) else {
+fn trap_tab(back: bool) -> bool {
+    let Some(overlay) = query_first(OVERLAY_SELECTOR) else {
         return false;
     };
     let is_stop = |element: &HtmlElement| {
-        let is_closed = element.matches(":disabled").unwrap_or(false);
-        element.tab_index() >= 0 && !is_closed && is_in_sight(element)
+        let is_disabled = element.matches(":disabled").unwrap_or(false);
+        element.tab_index() >= 0 && !is_disabled && is_visible(element)
     };
-    let mut stops = all(over.query_selector_all(STOPS).ok());
+    let mut stops = to_elements(overlay.query_selector_all(TAB_STOP_SELECTOR).ok());
     stops.retain(is_stop);
     let (Some(begin), Some(end)) = (stops.first(), stops.last()) else {
         return true;
     };
     let (edge, other) = if back { (begin, end) } else { (end, begin) };
-    let now = active().filter(|element| over.contains(Some(element)));
-    if now.is_some_and(|now| now != *edge && now != over) {
+    let focused = active_element().filter(|element| overlay.contains(Some(element)));
+    if focused.is_some_and(|focused| focused != *edge && focused != overlay) {
         return false;
     }
     let _ = other.focus();
@@ -123,20 +127,22 @@ fn stay_inside(back: bool) -> bool {
 
 /// Focuses another item of the group. Tabs and radio buttons take effect at once, as ARIA requires
 /// for their roles.
-fn step(next: impl Fn(Option<usize>, usize) -> usize) -> bool {
-    let Some(now) = active() else { return false };
-    if matches!(now.tag_name().as_str(), "INPUT" | "SELECT" | "TEXTAREA") {
-        return false;
-    }
-    let Some(group) = now.closest(GROUPS).ok().flatten() else {
+fn move_in_group(next: impl Fn(Option<usize>, usize) -> usize) -> bool {
+    let Some(focused) = active_element() else {
         return false;
     };
-    let mut items = all(group.query_selector_all(ITEMS).ok());
-    items.retain(is_in_sight);
+    if matches!(focused.tag_name().as_str(), "INPUT" | "SELECT" | "TEXTAREA") {
+        return false;
+    }
+    let Some(group) = focused.closest(GROUP_SELECTOR).ok().flatten() else {
+        return false;
+    };
+    let mut items = to_elements(group.query_selector_all(ITEM_SELECTOR).ok());
+    items.retain(is_visible);
     if items.is_empty() {
         return false;
     }
-    let at = items.iter().position(|item| *item == now);
+    let at = items.iter().position(|item| *item == focused);
     let item = &items[next(at, items.len())];
     let _ = item.focus();
     if !group.class_list().contains("menu") {
@@ -146,12 +152,12 @@ fn step(next: impl Fn(Option<usize>, usize) -> usize) -> bool {
 }
 
 /// Whether an element is rendered, that is, not inside a closed group.
-fn is_in_sight(element: &HtmlElement) -> bool {
+fn is_visible(element: &HtmlElement) -> bool {
     let folded = element.closest("details:not([open]) > :not(summary)");
     element.offset_parent().is_some() && folded.ok().flatten().is_none()
 }
 
-fn all(found: Option<NodeList>) -> Vec<HtmlElement> {
+fn to_elements(found: Option<NodeList>) -> Vec<HtmlElement> {
     let Some(found) = found else {
         return Vec::new();
     };

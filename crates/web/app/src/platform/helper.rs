@@ -46,27 +46,27 @@ impl<Req: Serialize, Resp: DeserializeOwned + 'static> Helper<Req, Resp> {
 
     /// Sends a request, or queues it until the previous one completes. Only the latest request is
     /// queued, so fast typing cannot build a backlog.
-    pub fn ask(&mut self, question: Req) {
+    pub fn request(&mut self, question: Req) {
         self.next = Some(question);
         if !self.is_busy {
-            self.answered();
+            self.on_response();
         }
     }
 
     /// Marks the request in flight as complete and sends the queued one, if any.
-    pub fn answered(&mut self) {
+    pub fn on_response(&mut self) {
         let next = self.next.take().inspect(|question| self.send(question));
         self.is_busy = next.is_some() && self.client.is_some();
     }
 
     /// Terminates the worker and sends `message` to a new one.
     pub fn restart(&mut self, message: &JsValue) {
-        self.end();
+        self.terminate();
         self.send_value(message);
     }
 
     /// Terminates the worker.
-    pub fn end(&mut self) {
+    pub fn terminate(&mut self) {
         self.client = None;
     }
 

@@ -3,14 +3,14 @@
 
 use js_sys::{ArrayBuffer, Function, Object, Reflect};
 use port::memory;
-use protocol::{AskId, FromConductor};
+use protocol::{FromConductor, RequestId};
 use wasm_bindgen::{JsCast, JsValue, closure::Closure};
 use yew::Callback;
 
 use crate::platform::browser;
 
 /// The first request id used by hooks. The page uses lower ids.
-pub const FIRST: AskId = 0x8000_0000;
+pub const FIRST_REQUEST_ID: RequestId = 0x8000_0000;
 /// The property of `window` that both sides share. It has `send` and `receive`, which take bytes,
 /// and `frame`, the bytes of the newest frame.
 pub const PORT: &str = "playgroundPort";
@@ -25,40 +25,40 @@ impl Hooks {
     pub fn install(send: Callback<ArrayBuffer>) -> Self {
         let hooks = Self(Object::new());
         let send = Closure::<dyn Fn(ArrayBuffer)>::new(move |bytes| send.emit(bytes));
-        put(&hooks.0, "send", &send.into_js_value());
-        put(browser::window().unchecked_ref(), PORT, &hooks.0);
+        set_property(&hooks.0, "send", &send.into_js_value());
+        set_property(browser::window().unchecked_ref(), PORT, &hooks.0);
         hooks
     }
 
     /// Forwards a response to a hook's request. Returns `false` if the message is for the page.
     /// `bytes` is the encoded `message`.
     #[must_use]
-    pub fn take(&self, message: &FromConductor, bytes: &JsValue) -> bool {
-        let ask = match message {
+    pub fn intercept(&self, message: &FromConductor, bytes: &JsValue) -> bool {
+        let id = match message {
             FromConductor::Frame(_) => {
                 let last = Reflect::get(&self.0, &JsValue::from_str("frame"));
                 if let Some(last) = last.ok().and_then(|last| last.dyn_into().ok()) {
                     memory::free(&last);
                 }
-                put(&self.0, "frame", bytes);
+                set_property(&self.0, "frame", bytes);
                 return false;
             }
-            FromConductor::Acted { ask, .. }
-            | FromConductor::Answer { ask, .. }
-            | FromConductor::Replay { ask, .. } => *ask,
+            FromConductor::Acted { id, .. }
+            | FromConductor::Answer { id, .. }
+            | FromConductor::Replay { id, .. } => *id,
             _ => return false,
         };
-        if ask >= FIRST {
+        if id >= FIRST_REQUEST_ID {
             let receive = Reflect::get(&self.0, &JsValue::from_str("receive"));
             let receive = receive
                 .ok()
                 .and_then(|receive| receive.dyn_into::<Function>().ok());
             let _ = receive.map(|receive| receive.call1(&JsValue::NULL, bytes));
         }
-        ask >= FIRST
+        id >= FIRST_REQUEST_ID
     }
 }
 
-fn put(object: &Object, name: &str, value: &JsValue) {
+fn set_property(object: &Object, name: &str, value: &JsValue) {
     let _ = Reflect::set(object, &JsValue::from_str(name), value);
 }

@@ -11,9 +11,9 @@ use crate::{
 };
 
 /// The Fluent files of the route, without their language and extension.
-const TEXTS: [&str; 2] = ["own-raft", "checker"];
+const LOCALE_FILES: [&str; 2] = ["own-raft", "checker"];
 /// A worker that has not replied for this long is considered hung, in real milliseconds.
-const HUNG_MS: f64 = 10_000.0;
+const HANG_TIMEOUT_MS: f64 = 10_000.0;
 
 /// The connection to the lab worker.
 pub struct Worker {
@@ -35,31 +35,31 @@ impl Worker {
     }
 
     pub fn send(&mut self, request: &ToLab) {
-        self.prepare(matches!(request, ToLab::Command(Command::Back)));
+        self.restart_if_hung(matches!(request, ToLab::Command(Command::Back)));
         self.helper.send(request);
     }
 
     /// Opens a program or a saved run.
     pub fn open(&mut self, file: &JsValue) {
-        self.prepare(true);
+        self.restart_if_hung(true);
         self.helper.send_value(file);
     }
 
     /// Records a reply. After an error, the next request starts a new worker.
-    pub fn replied(&mut self, is_error: bool) {
+    pub fn on_reply(&mut self, is_error: bool) {
         self.waiting_since_ms = None;
         if is_error {
-            self.helper.end();
+            self.helper.terminate();
         }
     }
 
     /// Servers that the user controls run in the worker, so an infinite loop in them blocks it. If
     /// the user then leaves the run, the worker is replaced.
-    fn prepare(&mut self, leaves_run: bool) {
+    fn restart_if_hung(&mut self, leaves_run: bool) {
         let now = browser::now_ms();
         let since = *self.waiting_since_ms.get_or_insert(now);
-        if leaves_run && now - since > HUNG_MS {
-            self.helper.end();
+        if leaves_run && now - since > HANG_TIMEOUT_MS {
+            self.helper.terminate();
             self.replies.emit(Ok(vec![FromLab::Close]));
         }
     }
@@ -76,7 +76,7 @@ pub fn moves_stage(replies: &[FromLab]) -> bool {
 #[derive(Default)]
 pub struct Assets {
     pub style: AttrValue,
-    pub words: Option<Locale>,
+    pub locale: Option<Locale>,
     /// Whether the last download failed.
     pub has_failed: bool,
     requested: Option<Lang>,
@@ -93,7 +93,7 @@ impl Assets {
             }
         } else if self.requested.replace(lang) != Some(lang) {
             let mut files = vec!["own-raft.css".to_owned()];
-            files.extend(TEXTS.map(|name| format!("{name}.{}.ftl", lang.name())));
+            files.extend(LOCALE_FILES.map(|name| format!("{name}.{}.ftl", lang.name())));
             browser::fetch_all(files, move |texts| fetched.emit((lang, texts)));
         }
     }
@@ -106,7 +106,7 @@ impl Assets {
         self.has_failed = files.is_none();
         if let Some([style, texts @ ..]) = files {
             self.style = style.clone().into();
-            self.words = Some(Locale::read(lang, &texts.join("\n")));
+            self.locale = Some(Locale::parse(lang, &texts.join("\n")));
         }
     }
 }
@@ -120,7 +120,7 @@ pub struct Focus {
 
 impl Focus {
     pub fn update(&mut self, state: &State, assets: &Assets) {
-        let is_shown = state.setup.own_raft && assets.words.is_some();
+        let is_shown = state.setup.own_raft && assets.locale.is_some();
         let page = is_shown.then(|| state.lab.page_name());
         if std::mem::replace(&mut self.page, page) != page {
             focus::focus("#own-raft h1");

@@ -21,8 +21,8 @@ fn zoom() -> f64 {
     let app = browser::document().get_element_by_id("app");
     let app = app.and_then(|app| app.dyn_into::<HtmlElement>().ok());
     let ratio = app.map(|app| {
-        let seen = app.get_bounding_client_rect().width();
-        seen / f64::from(app.offset_width().max(1))
+        let rect = app.get_bounding_client_rect().width();
+        rect / f64::from(app.offset_width().max(1))
     });
     ratio.filter(|ratio| *ratio > 0.0).unwrap_or(1.0)
 }
@@ -37,10 +37,10 @@ pub fn area(id: &str) -> Option<Area> {
 /// The area of an element.
 #[must_use]
 pub fn area_of(element: &Element) -> Area {
-    let (seen, zoom) = (element.get_bounding_client_rect(), zoom());
+    let (rect, zoom) = (element.get_bounding_client_rect(), zoom());
     Area {
-        corner: Point::new(seen.left() / zoom, seen.top() / zoom),
-        size: Point::new(seen.width() / zoom, seen.height() / zoom),
+        corner: Point::new(rect.left() / zoom, rect.top() / zoom),
+        size: Point::new(rect.width() / zoom, rect.height() / zoom),
     }
 }
 
@@ -54,28 +54,28 @@ pub fn pointer(event: &MouseEvent) -> Point {
 
 /// Reports when the element with this id changes its size, even if the element was replaced.
 #[derive(Debug)]
-pub struct Watched {
+pub struct SizeObserver {
     id: &'static str,
-    now: Option<Element>,
+    element: Option<Element>,
     observer: Option<ResizeObserver>,
 }
 
-impl Watched {
-    /// Calls `changed` after the first [`Self::watch`].
+impl SizeObserver {
+    /// Calls `changed` after the first [`Self::observe`].
     #[must_use]
     pub fn new(id: &'static str, changed: Callback<()>) -> Self {
-        let hear = Closure::<dyn Fn()>::new(move || changed.emit(())).into_js_value();
+        let on_resize = Closure::<dyn Fn()>::new(move || changed.emit(())).into_js_value();
         Self {
             id,
-            now: None,
-            observer: ResizeObserver::new(hear.unchecked_ref()).ok(),
+            element: None,
+            observer: ResizeObserver::new(on_resize.unchecked_ref()).ok(),
         }
     }
 
     /// Finds the element again, because another one may have replaced it.
-    pub fn watch(&mut self) {
+    pub fn observe(&mut self) {
         let found = browser::document().get_element_by_id(self.id);
-        if found == self.now {
+        if found == self.element {
             return;
         }
         if let Some(observer) = &self.observer {
@@ -84,6 +84,6 @@ impl Watched {
                 observer.observe(found);
             }
         }
-        self.now = found;
+        self.element = found;
     }
 }

@@ -7,9 +7,9 @@ use web_sys::Element;
 use crate::platform::{browser, measure};
 
 /// The part of a panel that scrolls.
-const PANEL: &str = ".ls-body";
+const PANEL_SELECTOR: &str = ".ls-body";
 /// The space around a revealed element, in pixels.
-const GAP: f64 = 8.0;
+const MARGIN_PX: f64 = 8.0;
 
 /// The `data-reveal` values already handled.
 #[derive(Debug, Default)]
@@ -27,7 +27,7 @@ impl Revealed {
         for element in found {
             let name = element.get_attribute("data-reveal").unwrap_or_default();
             if !self.0.contains(&name) {
-                show(&element);
+                scroll_into_panel(&element);
             }
             now.push(name);
         }
@@ -36,22 +36,25 @@ impl Revealed {
 }
 
 /// Scrolls only the panel. The browser's own function would scroll the page as well.
-fn show(element: &Element) {
-    let Some(panel) = element.closest(PANEL).ok().flatten() else {
+fn scroll_into_panel(element: &Element) {
+    let Some(panel) = element.closest(PANEL_SELECTOR).ok().flatten() else {
         return;
     };
     let edges = |element: &Element| {
         let area = measure::area_of(element);
         (area.corner.y, area.corner.y + area.size.y)
     };
-    let by = distance(edges(&panel), edges(element));
+    let by = scroll_distance(edges(&panel), edges(element));
     panel.set_scroll_top(panel.scroll_top() + by.round() as i32);
 }
 
 /// The downward scroll needed to bring an element into a panel. Both are `(top, bottom)`. If the
 /// element does not fit, its top takes priority.
-fn distance(panel: (f64, f64), element: (f64, f64)) -> f64 {
-    let (above, below) = (element.0 - GAP - panel.0, element.1 + GAP - panel.1);
+fn scroll_distance(panel: (f64, f64), element: (f64, f64)) -> f64 {
+    let (above, below) = (
+        element.0 - MARGIN_PX - panel.0,
+        element.1 + MARGIN_PX - panel.1,
+    );
     below.max(0.0).min(above)
 }
 
@@ -62,9 +65,25 @@ mod tests {
     #[test]
     fn panel_scrolls_only_as_far_as_needed() {
         let panel = (100.0, 300.0);
-        assert_eq!(distance(panel, (120.0, 160.0)), 0.0, "it is visible");
-        assert_eq!(distance(panel, (320.0, 360.0)), 68.0, "it is below");
-        assert_eq!(distance(panel, (40.0, 80.0)), -68.0, "it is above");
-        assert_eq!(distance(panel, (150.0, 900.0)), 42.0, "it is too long");
+        assert_eq!(
+            scroll_distance(panel, (120.0, 160.0)),
+            0.0,
+            "already visible"
+        );
+        assert_eq!(
+            scroll_distance(panel, (320.0, 360.0)),
+            68.0,
+            "below the panel"
+        );
+        assert_eq!(
+            scroll_distance(panel, (40.0, 80.0)),
+            -68.0,
+            "above the panel"
+        );
+        assert_eq!(
+            scroll_distance(panel, (150.0, 900.0)),
+            42.0,
+            "taller than the panel"
+        );
     }
 }

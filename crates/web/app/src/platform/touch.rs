@@ -13,34 +13,34 @@ const LONG_PRESS_MS: i32 = 400;
 /// Maximum movement during a long press, in pixels.
 const MOVE_TOLERANCE: i32 = 10;
 /// The selector for long-press targets. With the partition tool, a touch draws a line instead.
-const STORE: &str = ".stage:not(.is-partitioning) .store";
+const STORE_SELECTOR: &str = ".stage:not(.is-partitioning) .store";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum TouchState {
     /// No store is being pressed.
-    Away,
+    Idle,
     /// A store is being pressed: the touch's sequence number and its position in pixels.
-    Rests(u32, i32, i32),
+    Pressing(u32, i32, i32),
     /// The menu is open, and the finger is still down.
     Done,
 }
 
 /// Installs permanent listeners that detect long presses.
 pub fn listen() {
-    let finger = Rc::new(Cell::new(TouchState::Away));
+    let finger = Rc::new(Cell::new(TouchState::Idle));
     let count = Rc::new(Cell::new(0));
     let down = finger.clone();
     browser::listen("pointerdown", move |event: PointerEvent| {
-        down.set(TouchState::Away);
+        down.set(TouchState::Idle);
         let target = event.target().and_then(|it| it.dyn_into::<Element>().ok());
-        let store = target.and_then(|target| target.closest(STORE).ok().flatten());
+        let store = target.and_then(|target| target.closest(STORE_SELECTOR).ok().flatten());
         if let Some(store) = store.filter(|_| event.pointer_type() == "touch") {
             count.set(count.get() + 1);
-            let rests = TouchState::Rests(count.get(), event.client_x(), event.client_y());
-            down.set(rests);
+            let pressing = TouchState::Pressing(count.get(), event.client_x(), event.client_y());
+            down.set(pressing);
             let finger = down.clone();
-            browser::later(LONG_PRESS_MS, move || {
-                if finger.get() == rests {
+            browser::set_timeout(LONG_PRESS_MS, move || {
+                if finger.get() == pressing {
                     finger.set(TouchState::Done);
                     open_menu(&store, &event);
                 }
@@ -49,20 +49,20 @@ pub fn listen() {
     });
     let moved = finger.clone();
     browser::listen("pointermove", move |event: PointerEvent| {
-        if let TouchState::Rests(_, x, y) = moved.get()
+        if let TouchState::Pressing(_, x, y) = moved.get()
             && (event.client_x() - x)
                 .abs()
                 .max((event.client_y() - y).abs())
                 > MOVE_TOLERANCE
         {
-            moved.set(TouchState::Away);
+            moved.set(TouchState::Idle);
         }
     });
     for name in ["pointerup", "pointercancel"] {
         let lifted = finger.clone();
         browser::listen(name, move |_: PointerEvent| {
             if lifted.get() != TouchState::Done {
-                lifted.set(TouchState::Away);
+                lifted.set(TouchState::Idle);
             }
         });
     }

@@ -15,17 +15,17 @@ use crate::{
 };
 
 /// The property of the window with the worker that `early.js` started.
-const EARLY: &str = "conductor";
-const SCRIPT: &str = "worker.js";
+const EARLY_WORKER_PROPERTY: &str = "conductor";
+const WORKER_SCRIPT: &str = "worker.js";
 /// Number of messages between garbage collections. Rendering each one leaves about 250 KB of
 /// garbage.
-const MESSAGES_KEPT: u32 = 30;
-/// The event that makes the page send [`ToConductor::Seen`].
-const SEEN: &str = "visibilitychange";
+const MESSAGES_PER_GC: u32 = 30;
+/// The event that makes the page send [`ToConductor::Visible`].
+const VISIBILITY_EVENT: &str = "visibilitychange";
 
 struct Running {
     client: Rc<Client<ToConductor, FromConductor>>,
-    on_seen: Function,
+    on_visibility_change: Function,
 }
 
 /// The connection to the conductor.
@@ -44,7 +44,7 @@ impl Link {
     /// hooks.
     #[must_use]
     pub fn new(events: Callback<Event>, hooks: Option<Hooks>) -> Self {
-        memory::collect_garbage_every(MESSAGES_KEPT);
+        memory::collect_garbage_every(MESSAGES_PER_GC);
         Self {
             running: None,
             events,
@@ -55,7 +55,7 @@ impl Link {
 
     /// Starts a worker with this role, terminating any previous one.
     pub fn start(&mut self, role: &str) {
-        let early = started_early(role);
+        let early = take_early_worker(role);
         self.stop();
         match early.map_or_else(|| spawn(role), Ok) {
             Ok(worker) => self.running = Some(self.listen(&worker)),
@@ -66,10 +66,11 @@ impl Link {
     /// Terminates the worker and its stores.
     pub fn stop(&mut self) {
         // The worker that `early.js` started may no longer be wanted.
-        started_early("");
+        take_early_worker("");
         if let Some(running) = self.running.take() {
-            let (page, on_seen) = (browser::document(), &running.on_seen);
-            let _ = page.remove_event_listener_with_callback(SEEN, on_seen);
+            let (page, on_visibility_change) = (browser::document(), &running.on_visibility_change);
+            let _ =
+                page.remove_event_listener_with_callback(VISIBILITY_EVENT, on_visibility_change);
         }
     }
 
@@ -111,31 +112,35 @@ impl Link {
                 tap.emit(buffer.clone());
             }
             match &hooks {
-                Some(hooks) if hooks.take(&message, &buffer) => return,
+                Some(hooks) if hooks.intercept(&message, &buffer) => return,
                 Some(_) => {}
                 None => memory::free(&buffer),
             }
             events.emit(Event::Conductor(Box::new(message)));
         }));
         let weak = Rc::downgrade(&client);
-        let on_seen = Closure::<dyn Fn()>::new(move || {
+        let on_visibility_change = Closure::<dyn Fn()>::new(move || {
             if let Some(client) = weak.upgrade() {
-                client.send(&ToConductor::Seen(!browser::document().hidden()));
+                client.send(&ToConductor::Visible(!browser::document().hidden()));
             }
         });
-        let on_seen: Function = on_seen.into_js_value().unchecked_into();
-        let _ = browser::document().add_event_listener_with_callback(SEEN, &on_seen);
+        let on_visibility_change: Function = on_visibility_change.into_js_value().unchecked_into();
+        let _ = browser::document()
+            .add_event_listener_with_callback(VISIBILITY_EVENT, &on_visibility_change);
         for event in early_messages(worker) {
             let _ = worker.dispatch_event(event.unchecked_ref());
         }
-        Running { client, on_seen }
+        Running {
+            client,
+            on_visibility_change,
+        }
     }
 }
 
 /// Takes the worker that `early.js` started to compile the engine in parallel with the page.
 /// Terminates it if its role differs.
-fn started_early(role: &str) -> Option<Worker> {
-    let name = JsValue::from_str(EARLY);
+fn take_early_worker(role: &str) -> Option<Worker> {
+    let name = JsValue::from_str(EARLY_WORKER_PROPERTY);
     let worker = Reflect::get(&browser::window(), &name).ok()?;
     let _ = Reflect::delete_property(&browser::window(), &name);
     let worker: Worker = worker.dyn_into().ok()?;
@@ -149,12 +154,16 @@ fn started_early(role: &str) -> Option<Worker> {
 
 /// The messages that this worker sent before the page listened.
 fn early_messages(worker: &Worker) -> Vec<JsValue> {
-    let heard = Reflect::get(worker, &JsValue::from_str("heard"));
-    let heard = heard.ok().and_then(|heard| heard.dyn_into::<Array>().ok());
-    heard.map(|heard| heard.to_vec()).unwrap_or_default()
+    let buffered = Reflect::get(worker, &JsValue::from_str("buffered"));
+    let buffered = buffered
+        .ok()
+        .and_then(|buffered| buffered.dyn_into::<Array>().ok());
+    buffered
+        .map(|buffered| buffered.to_vec())
+        .unwrap_or_default()
 }
 
 /// Spawns a worker with this role from the shared worker script.
 pub(crate) fn spawn(role: &str) -> Result<Worker, port::Error> {
-    port::spawn(role, &browser::resolve_url(SCRIPT)?)
+    port::spawn(role, &browser::resolve_url(WORKER_SCRIPT)?)
 }

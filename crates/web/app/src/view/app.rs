@@ -7,7 +7,7 @@ use protocol::{
     lesson::{FromLesson, ToLesson},
     watched::JUMP_US,
 };
-use types::frame::{ARRIVED_SHOWN, Frame};
+use types::frame::{Frame, MAX_FRAME_ARRIVALS};
 use wasm_bindgen::{JsCast, closure::Closure};
 use web_sys::{HtmlElement, KeyboardEvent, PageTransitionEvent};
 use yew::prelude::*;
@@ -35,27 +35,27 @@ use crate::{
 /// Real milliseconds until the page asks for the next frame while virtual time passes.
 /// [`crate::animation`] moves things in between, and each frame contains everything since the last
 /// one.
-const FRAME_MS: i32 = 145;
+const FRAME_INTERVAL_MS: i32 = 145;
 /// The frame interval with reduced motion, where nothing moves between frames.
-const REDUCED_MS: i32 = 290;
+const REDUCED_MOTION_INTERVAL_MS: i32 = 290;
 /// The frame interval while a new cluster has no leader, or when a frame overflowed with events.
-const EAGER_MS: i32 = 28;
+const FAST_INTERVAL_MS: i32 = 28;
 /// Delay before retrying a failed locale download, in real milliseconds.
-const RETRY_MS: i32 = 3_000;
+const RETRY_DELAY_MS: i32 = 3_000;
 /// A cluster counts as new for this many real milliseconds.
-const NEW_MS: u64 = 5_000;
+const NEW_CLUSTER_MS: u64 = 5_000;
 /// The interval in real milliseconds and the number of polls while virtual time is paused. A disk
 /// may still finish a write.
 const POLL_INTERVAL_MS: i32 = 1_000;
 const POLL_COUNT: u32 = 3;
 /// The interval between playback steps, in real milliseconds.
-const PLAY_ON_MS: i32 = 100;
+const PLAYBACK_STEP_MS: i32 = 100;
 /// Narrower windows get the small layout, in pixels.
-const SMALL: f64 = 1_024.0;
+const SMALL_WIDTH: f64 = 1_024.0;
 /// The same threshold for an embed, whose stage takes the full width.
-const SMALL_EMBED: f64 = 600.0;
+const SMALL_EMBED_WIDTH: f64 = 600.0;
 /// Maximum window height at which the dock starts collapsed, in pixels.
-const LOW: f64 = 740.0;
+const LOW_HEIGHT: f64 = 740.0;
 
 /// An event of the component.
 pub enum AppMsg {
@@ -66,11 +66,11 @@ pub enum AppMsg {
     /// The page may ask for the next frame, if the frame with this number is still the newest.
     Credit(u32),
     /// A poll while paused: the number of the last frame, and the remaining polls.
-    Look(u32, u32),
+    Poll(u32, u32),
     /// The size of the window or the stage changed.
     Measure,
     /// The page became visible or hidden.
-    Seen,
+    VisibilityChanged,
     /// The locale file of a language has arrived; `None` if that failed.
     Locale(Lang, Option<String>),
     /// The deferred texts have arrived; `None` if that failed.
@@ -90,15 +90,15 @@ pub enum AppMsg {
 /// The root component.
 pub struct App {
     state: State,
-    words: Locale,
+    locale: Locale,
     /// Whether the deferred texts have been requested.
-    has_more: bool,
+    has_deferred_texts: bool,
     /// Whether the checkers' texts were requested in the current language.
     has_checker_texts: bool,
     /// The explanations of terms. They are fetched when the user opens the first one.
     terms: Option<Locale>,
     /// Whether the first texts are still being fetched. The page stays empty until then.
-    waits_for_words: bool,
+    is_loading_locale: bool,
     fetched: Callback<(Lang, Option<String>)>,
     page: Callback<PageEvent>,
     to_lesson: Callback<ToLesson>,
@@ -110,18 +110,18 @@ pub struct App {
     lab_assets: lab::Assets,
     lab_focus: lab::Focus,
     /// The host page, if this is an embed.
-    around: Option<HostWindow>,
+    host_window: Option<HostWindow>,
     /// The number of the last notice logged to the console.
     warned: u64,
     painter: Painter,
-    stage: measure::Watched,
+    stage: measure::SizeObserver,
     /// The number of frames received.
     frames: u32,
     /// Whether the conductor waits for permission to send the next frame.
     owes_credit: bool,
     /// The dialog or menu at the last rendering, and whether there was a blocking screen.
-    over: (Option<Overlay>, bool),
-    before: focus::Before,
+    last_overlay: (Option<Overlay>, bool),
+    before: focus::SavedFocus,
     revealed: Revealed,
 }
 
@@ -130,11 +130,11 @@ impl Component for App {
     type Properties = ();
 
     fn create(ctx: &Context<Self>) -> Self {
-        let setup = browser::setup();
+        let setup = browser::read_setup();
         let theme = browser::initial_theme(&setup);
-        let lang = browser::first_lang(&setup);
+        let lang = browser::initial_lang(&setup);
         browser::apply_theme(theme);
-        browser::mark("lang", lang.name());
+        browser::set_root_attribute("lang", lang.name());
         let hooks = setup
             .hooks
             .then(|| Hooks::install(ctx.link().callback(AppMsg::Hook)));
@@ -142,11 +142,11 @@ impl Component for App {
         let lesson = |answer: Result<_, _>| answer.unwrap_or_else(FromLesson::Refused);
         let mut app = Self {
             state: State::new(setup, theme, lang),
-            words: app_logic::i18n::english(),
-            has_more: false,
+            locale: app_logic::i18n::english(),
+            has_deferred_texts: false,
             has_checker_texts: false,
             terms: None,
-            waits_for_words: lang != Lang::En,
+            is_loading_locale: lang != Lang::En,
             fetched: ctx
                 .link()
                 .callback(|(lang, text)| AppMsg::Locale(lang, text)),
@@ -159,34 +159,34 @@ impl Component for App {
             lab_focus: lab::Focus::default(),
             page,
             to_lesson: ctx.link().callback(AppMsg::Lesson),
-            around: None,
+            host_window: None,
             warned: 0,
             painter: Painter::default(),
-            stage: measure::Watched::new("stage", ctx.link().callback(|()| AppMsg::Measure)),
+            stage: measure::SizeObserver::new("stage", ctx.link().callback(|()| AppMsg::Measure)),
             frames: 0,
             owes_credit: false,
-            over: (None, false),
-            before: focus::Before::default(),
+            last_overlay: (None, false),
+            before: focus::SavedFocus::default(),
             revealed: Revealed::default(),
         };
-        app.state.appearance.letters = browser::first_letters();
+        app.state.appearance.letters = browser::initial_letter_shortcuts();
         let embed = app.state.setup.embed;
         if embed {
-            app.around = HostWindow::listen(&app.page);
+            app.host_window = HostWindow::listen(&app.page);
         }
         app.state.appearance.projector = match embed {
             true => app.state.setup.options.is_large,
-            false => browser::first_projector(),
+            false => browser::initial_projector_mode(),
         };
-        browser::project(app.state.appearance.projector);
-        app.state.welcome = browser::first_welcome(&app.state.setup);
+        browser::set_projector_mode(app.state.appearance.projector);
+        app.state.welcome = browser::should_show_welcome(&app.state.setup);
         if let Some(place) = (!embed).then(place::load).flatten() {
             app.state.restore(place);
         }
-        app.fit();
+        app.measure_layout();
         app.set_language(lang);
-        listen(ctx);
-        let effects = app.state.first();
+        install_listeners(ctx);
+        let effects = app.state.initial_effects();
         app.run_effects(effects);
         app
     }
@@ -198,65 +198,65 @@ impl Component for App {
                 self.lesson.send(&message);
                 false
             }
-            AppMsg::Page(PageEvent::Lesson(FromLesson::Tell(bytes))) => {
+            AppMsg::Page(PageEvent::Lesson(FromLesson::Conductor(bytes))) => {
                 self.link.send_bytes(&bytes);
                 self.grant_credit();
                 false
             }
             AppMsg::Page(event) => self.on_page(ctx, event),
             AppMsg::Terms(lang, text) => {
-                self.terms = text.map(|text| Locale::read(lang, &text));
+                self.terms = text.map(|text| Locale::parse(lang, &text));
                 true
             }
             AppMsg::More(lang, Some(text)) => {
-                if lang == self.words.lang {
-                    self.words.add(&text);
+                if lang == self.locale.lang {
+                    self.locale.add(&text);
                 }
                 true
             }
             AppMsg::More(_, None) => {
                 let retry = ctx.link().callback(|()| AppMsg::FetchMore);
-                browser::later(RETRY_MS, move || retry.emit(()));
+                browser::set_timeout(RETRY_DELAY_MS, move || retry.emit(()));
                 false
             }
             AppMsg::FetchMore => {
-                (self.has_more, self.has_checker_texts) = (false, false);
+                (self.has_deferred_texts, self.has_checker_texts) = (false, false);
                 true
             }
             AppMsg::LabFiles((lang, files)) => {
                 self.lab_assets.receive(lang, files.as_deref());
                 true
             }
-            AppMsg::Key(event) => self.key(&event),
+            AppMsg::Key(event) => self.on_key(&event),
             AppMsg::Credit(frame) => {
                 if frame == self.frames {
                     self.grant_credit();
                 }
                 false
             }
-            AppMsg::Look(frame, left) => {
+            AppMsg::Poll(frame, left) => {
                 if frame == self.frames {
                     self.dispatch(PageEvent::Tick);
                     self.paint();
-                    self.check_later(ctx, POLL_INTERVAL_MS, left);
+                    self.schedule_poll(ctx, POLL_INTERVAL_MS, left);
                 }
                 false
             }
-            AppMsg::Seen => {
+            AppMsg::VisibilityChanged => {
                 // The browser may discard a hidden tab without a `pagehide` event.
                 place::save(self.state.place());
                 self.grant_credit();
                 !browser::document().hidden()
             }
             AppMsg::Locale(lang, text) => {
-                self.waits_for_words = false;
+                self.is_loading_locale = false;
                 if let Some(text) = text.filter(|_| lang == self.state.appearance.lang) {
-                    self.words = Locale::read(lang, &text);
-                    (self.has_more, self.has_checker_texts) = (false, false);
+                    self.locale = Locale::parse(lang, &text);
+                    (self.has_deferred_texts, self.has_checker_texts) = (false, false);
                 }
                 true
             }
-            AppMsg::Measure => self.fit(),
+            AppMsg::Measure => self.measure_layout(),
             AppMsg::Hook(bytes) => {
                 self.link.send_bytes(&Uint8Array::new(&bytes).to_vec());
                 self.grant_credit();
@@ -266,7 +266,7 @@ impl Component for App {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        if self.waits_for_words {
+        if self.is_loading_locale {
             return Html::default();
         }
         let send = ctx
@@ -274,7 +274,7 @@ impl Component for App {
             .callback(|msg: Msg| AppMsg::Page(PageEvent::Msg(msg)));
         page(ViewContext {
             state: &self.state,
-            words: &self.words,
+            locale: &self.locale,
             terms: self.terms.as_ref(),
             lab: &self.lab_assets,
             send: &send,
@@ -282,31 +282,31 @@ impl Component for App {
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, _: bool) {
-        if self.waits_for_words {
+        if self.is_loading_locale {
             return;
         }
         if let Some(boot) = browser::document().get_element_by_id("boot") {
             boot.remove();
         }
-        self.mark_page();
+        self.update_root_attributes();
         if self.state.setup.embed {
-            self.warned = embed::warn(&self.state, &self.words, self.warned);
+            self.warned = embed::log_new_errors(&self.state, &self.locale, self.warned);
         }
-        self.stage.watch();
-        self.arrange();
+        self.stage.observe();
+        self.update_layout();
         self.move_focus();
         self.revealed.update();
         self.lab_focus.update(&self.state, &self.lab_assets);
         let fetched = ctx.link().callback(AppMsg::LabFiles);
         self.lab_assets.fetch(&self.state, fetched);
-        if !self.has_more && (self.state.frame.is_some() || self.state.phase.is_final()) {
-            self.has_more = true;
+        if !self.has_deferred_texts && (self.state.frame.is_some() || self.state.phase.is_final()) {
+            self.has_deferred_texts = true;
             browser::enable_styles();
-            fetch_texts("more", self.words.lang, ctx, AppMsg::More);
+            fetch_texts("more", self.locale.lang, ctx, AppMsg::More);
         }
         if !self.has_checker_texts && self.state.overlay == Some(Overlay::OwnLog) {
             self.has_checker_texts = true;
-            fetch_texts("checker", self.words.lang, ctx, AppMsg::More);
+            fetch_texts("checker", self.locale.lang, ctx, AppMsg::More);
         }
     }
 }
@@ -315,8 +315,8 @@ impl App {
     /// Handles a page event. Returns whether to re-render.
     fn on_page(&mut self, ctx: &Context<Self>, event: PageEvent) -> bool {
         match &event {
-            PageEvent::Finder(_) => self.finder.answered(),
-            PageEvent::Lab(replies) => self.lab.replied(replies.is_err()),
+            PageEvent::Finder(_) => self.finder.on_response(),
+            PageEvent::Lab(replies) => self.lab.on_reply(replies.is_err()),
             PageEvent::Hidden => place::save(self.state.place()),
             PageEvent::Lesson(FromLesson::Refused(reason)) => browser::warn(reason),
             _ => {}
@@ -326,9 +326,9 @@ impl App {
         if matches!(event, PageEvent::Msg(Msg::Page(PageMsg::Explain(Some(_))))) {
             self.fetch_terms(ctx);
         }
-        let was_playing = self.state.shows_watched() && self.state.plays_past();
+        let was_playing = self.state.shows_watched() && self.state.is_playing_recording();
         self.dispatch(event);
-        if is_watched || was_playing && !self.state.plays_past() {
+        if is_watched || was_playing && !self.state.is_playing_recording() {
             self.move_to_frame(ctx);
         }
         true
@@ -341,11 +341,11 @@ impl App {
             if before.is_some_and(|before| frame.now.since(before) > JUMP_US) {
                 self.painter.motion.reset();
             }
-            self.painter.motion.take(frame, browser::now_ms());
+            self.painter.motion.push_frame(frame, browser::now_ms());
         }
         if !self.state.running() {
             // No further frame will arrive to update the clock.
-            self.check_later(ctx, PLAY_MS as i32 + 1, 1);
+            self.schedule_poll(ctx, PLAY_MS as i32 + 1, 1);
         }
     }
 
@@ -356,10 +356,10 @@ impl App {
         let is_opened = matches!(*message, FromConductor::Opened { .. });
         self.dispatch(PageEvent::Conductor(message));
         if is_opened && browser::document().hidden() {
-            self.link.send(&ToConductor::Seen(false));
+            self.link.send(&ToConductor::Visible(false));
         }
         if is_frame {
-            self.take_frame(ctx);
+            self.on_frame(ctx);
         } else if is_replayed {
             self.move_to_frame(ctx);
         }
@@ -368,36 +368,38 @@ impl App {
         !waits && !browser::document().hidden()
     }
 
-    fn take_frame(&mut self, ctx: &Context<Self>) {
+    fn on_frame(&mut self, ctx: &Context<Self>) {
         let Some(frame) = self.state.frame.clone() else {
             return;
         };
         self.frames = self.frames.wrapping_add(1);
         self.owes_credit = true;
-        self.painter.motion.take(frame.clone(), browser::now_ms());
+        self.painter
+            .motion
+            .push_frame(frame.clone(), browser::now_ms());
         if self.state.is_preparing_step() {
-            self.painter.forget_losses();
+            self.painter.hide_losses();
         }
         if frame.pace.running {
             let nth = self.frames;
             let credit = ctx.link().callback(move |()| AppMsg::Credit(nth));
-            browser::later(self.frame_interval_ms(&frame), move || credit.emit(()));
+            browser::set_timeout(self.frame_interval_ms(&frame), move || credit.emit(()));
         } else {
             // The next frame is sent when something happens.
             self.grant_credit();
-            self.check_later(ctx, PLAY_MS as i32 + 1, POLL_COUNT);
+            self.schedule_poll(ctx, PLAY_MS as i32 + 1, POLL_COUNT);
         }
     }
 
     /// How long to wait before asking for the next frame, in real milliseconds.
     fn frame_interval_ms(&self, frame: &Frame) -> i32 {
-        let is_new = frame.pace.real_ms < NEW_MS && self.state.leader().is_none();
-        let is_full = frame.facts_skipped > 0 || frame.arrived.len() == ARRIVED_SHOWN;
+        let is_new = frame.pace.real_ms < NEW_CLUSTER_MS && self.state.leader().is_none();
+        let is_full = frame.facts_skipped > 0 || frame.arrived.len() == MAX_FRAME_ARRIVALS;
         let is_reduced = self.painter.is_reduced();
         match is_full || (is_new && !is_reduced) {
-            true => EAGER_MS,
-            false if is_reduced => REDUCED_MS,
-            false => FRAME_MS,
+            true => FAST_INTERVAL_MS,
+            false if is_reduced => REDUCED_MOTION_INTERVAL_MS,
+            false => FRAME_INTERVAL_MS,
         }
     }
 
@@ -408,11 +410,11 @@ impl App {
         }
     }
 
-    fn check_later(&self, ctx: &Context<Self>, ms: i32, left: u32) {
+    fn schedule_poll(&self, ctx: &Context<Self>, ms: i32, left: u32) {
         if let Some(left) = left.checked_sub(1) {
             let nth = self.frames;
-            let look = ctx.link().callback(move |()| AppMsg::Look(nth, left));
-            browser::later(ms, move || look.emit(()));
+            let poll = ctx.link().callback(move |()| AppMsg::Poll(nth, left));
+            browser::set_timeout(ms, move || poll.emit(()));
         }
     }
 
@@ -424,11 +426,13 @@ impl App {
         if ended {
             self.painter.motion.reset();
         }
-        let by_person = matches!(event, PageEvent::Msg(_));
+        let by_user = matches!(event, PageEvent::Msg(_));
         let effects = self.state.update(event, browser::now_ms());
-        let asks = effects.iter().any(|one| matches!(one, Effect::Send(_)));
+        let sends = effects
+            .iter()
+            .any(|effect| matches!(effect, Effect::Send(_)));
         self.run_effects(effects);
-        if by_person && asks {
+        if by_user && sends {
             // The user sees the result of an action at once.
             self.grant_credit();
         }
@@ -440,12 +444,14 @@ impl App {
                 Effect::Send(message) => self.send(message),
                 Effect::Lab(request) => self.lab.send(request),
                 Effect::LabFile(files) => self.lab.open(&files.get(0)),
-                Effect::Finder(question) => self.finder.ask(question.clone()),
+                Effect::Finder(question) => self.finder.request(question.clone()),
                 Effect::ReadLog(files) => self.own_log.restart(files),
-                Effect::EndLog => self.own_log.end(),
-                Effect::PlayOn => {
+                Effect::EndLog => self.own_log.terminate(),
+                Effect::AdvancePlayback => {
                     let page = self.page.clone();
-                    browser::later(PLAY_ON_MS, move || page.emit(PageEvent::PlayOn));
+                    browser::set_timeout(PLAYBACK_STEP_MS, move || {
+                        page.emit(PageEvent::AdvancePlayback)
+                    });
                 }
                 Effect::Lesson(message) => {
                     if matches!(**message, ToLesson::Line { .. } | ToLesson::Goal(_)) {
@@ -453,14 +459,14 @@ impl App {
                     }
                     self.lesson.send(message);
                 }
-                Effect::Tell(message) => self.post_to_host(message),
-                Effect::TellRefusal(ask, why) => {
-                    let reason = embed::sentence(&self.words, why);
-                    self.post_to_host(&host::answer(*ask, Err(&reason)));
+                Effect::PostToHost(message) => self.post_to_host(message),
+                Effect::RejectHostRequest(ask, why) => {
+                    let reason = embed::notice_text(&self.locale, why);
+                    self.post_to_host(&host::response(*ask, Err(&reason)));
                 }
-                Effect::TellLink(ask, fragment) => {
+                Effect::SendLinkToHost(ask, fragment) => {
                     let link = browser::url_with(fragment).unwrap_or_default();
-                    self.post_to_host(&host::answer(*ask, Ok(&host::quoted(&link))));
+                    self.post_to_host(&host::response(*ask, Ok(&host::quote_json(&link))));
                 }
                 Effect::FetchLessons => {
                     self.fetch_for_lesson("index.toml", |_, text| ToLesson::List(text));
@@ -557,8 +563,8 @@ impl App {
         if self.link.is_tapped() {
             return;
         }
-        let heard = |bytes: ArrayBuffer| ToLesson::Heard(Uint8Array::new(&bytes).to_vec());
-        self.link.tap(self.to_lesson.reform(heard));
+        let forward = |bytes: ArrayBuffer| ToLesson::Conductor(Uint8Array::new(&bytes).to_vec());
+        self.link.tap(self.to_lesson.reform(forward));
         // While virtual time is paused, the next frame comes only if something else changes.
         if let Some(frame) = &self.state.frame {
             self.link.send(&ToConductor::Show(frame.region.id));
@@ -568,16 +574,16 @@ impl App {
 
     /// Sends a message to the host page.
     fn post_to_host(&self, message: &str) {
-        if let Some(around) = &self.around {
-            around.post_to_host(message);
+        if let Some(host_window) = &self.host_window {
+            host_window.post_to_host(message);
         }
     }
 
     /// Switches to a language, at once or when its texts have arrived.
     fn set_language(&mut self, lang: Lang) {
         if lang == Lang::En {
-            self.words = app_logic::i18n::english();
-            (self.has_more, self.has_checker_texts) = (false, false);
+            self.locale = app_logic::i18n::english();
+            (self.has_deferred_texts, self.has_checker_texts) = (false, false);
         } else {
             let fetched = self.fetched.clone();
             let file = format!("{}.ftl", lang.name());
@@ -601,31 +607,33 @@ impl App {
             Phase::Booting | Phase::Opening | Phase::Open
         );
         let now = (self.state.overlay.clone(), is_gated);
-        if now == self.over {
+        if now == self.last_overlay {
             return;
         }
-        match (&now, &self.over) {
-            ((Some(over), _), (before, _)) if before.as_ref() != Some(over) => self.before.enter(),
+        match (&now, &self.last_overlay) {
+            ((Some(overlay), _), (before, _)) if before.as_ref() != Some(overlay) => {
+                self.before.enter()
+            }
             ((None, _), (Some(_), _)) => self.before.leave(),
             ((None, true), (_, false)) => focus::enter_blocking_screen(),
             _ => {}
         }
-        self.over = now;
+        self.last_overlay = now;
     }
 
     /// Reads the sizes of the window and the stage. Returns whether the layout changes.
-    fn fit(&mut self) -> bool {
+    fn measure_layout(&mut self) -> bool {
         let limit = if self.state.setup.embed {
-            SMALL_EMBED
+            SMALL_EMBED_WIDTH
         } else {
-            SMALL
+            SMALL_WIDTH
         };
         let stage =
             measure::area("stage").map(|stage| (stage.size.x.round(), stage.size.y.round()));
         let stage = stage.filter(|(width, _)| *width > 0.0);
-        let is_low = measure::area("app").is_some_and(|app| app.size.y <= LOW);
+        let is_low = measure::area("app").is_some_and(|app| app.size.y <= LOW_HEIGHT);
         let now = (
-            browser::width() < limit && !self.state.presenter.on,
+            browser::window_width() < limit && !self.state.presenter.on,
             is_low,
             stage.unwrap_or(self.state.window.stage),
         );
@@ -635,15 +643,15 @@ impl App {
         now != before
     }
 
-    fn key(&mut self, event: &KeyboardEvent) -> bool {
+    fn on_key(&mut self, event: &KeyboardEvent) -> bool {
         let press = KeyPress {
             key: event.key(),
             modified: event.ctrl_key() || event.alt_key() || event.meta_key(),
             alt: event.alt_key() && !event.ctrl_key() && !event.meta_key(),
             held: event.repeat(),
-            focus: focus(event),
+            focus: focus_kind(event),
         };
-        let Some(msg) = shortcuts::meaning(&press, &self.state) else {
+        let Some(msg) = shortcuts::msg_for_key(&press, &self.state) else {
             return false;
         };
         event.prevent_default();
@@ -651,10 +659,10 @@ impl App {
         true
     }
 
-    fn mark_page(&self) {
-        browser::mark("data-phase", self.state.phase.name());
+    fn update_root_attributes(&self) {
+        browser::set_root_attribute("data-phase", self.state.phase.name());
         // Nothing rotates or blinks while virtual time is paused.
-        browser::mark(
+        browser::set_root_attribute(
             "data-time",
             if self.state.running() {
                 "runs"
@@ -667,23 +675,24 @@ impl App {
             false if self.state.setup.own_raft => "own-raft",
             false => "cluster",
         };
-        browser::mark("data-view", view);
-        browser::mark("data-cluster", self.state.setup.cluster.as_str());
+        browser::set_root_attribute("data-view", view);
+        browser::set_root_attribute("data-cluster", self.state.setup.cluster.as_str());
         if let Some(disks) = &self.state.disks {
-            browser::mark("data-disks", variants::disks(disks));
+            browser::set_root_attribute("data-disks", variants::disk_kind_name(disks));
         }
     }
 
-    fn arrange(&mut self) {
-        let words = [
-            self.words.t("message-yes"),
-            self.words.t("message-no"),
-            self.words.t("message-now"),
+    fn update_layout(&mut self) {
+        let labels = [
+            self.locale.t("message-yes"),
+            self.locale.t("message-no"),
+            self.locale.t("message-now"),
         ];
-        let reduced = browser::media("(prefers-reduced-motion: reduce)");
-        self.painter.arrange(self.state.geometry(), words, reduced);
+        let reduced = browser::matches_media("(prefers-reduced-motion: reduce)");
+        self.painter
+            .update_layout(self.state.geometry(), labels, reduced);
         if self.state.phase != Phase::Open {
-            self.painter.wipe();
+            self.painter.clear();
         }
         // Paints at once, so that the new elements never appear without their animations.
         self.paint();
@@ -711,7 +720,7 @@ fn fetch_texts(
     });
 }
 
-fn focus(event: &KeyboardEvent) -> Focus {
+fn focus_kind(event: &KeyboardEvent) -> Focus {
     let Some(element) = event
         .target()
         .and_then(|target| target.dyn_into::<HtmlElement>().ok())
@@ -727,11 +736,11 @@ fn focus(event: &KeyboardEvent) -> Focus {
 }
 
 /// Installs the page's permanent event listeners.
-fn listen(ctx: &Context<App>) {
+fn install_listeners(ctx: &Context<App>) {
     let window = browser::window();
     let key = ctx.link().callback(AppMsg::Key);
     let on_key = Closure::<dyn Fn(KeyboardEvent)>::new(move |event: KeyboardEvent| {
-        if focus::walk(&event) {
+        if focus::handle_navigation_key(&event) {
             event.prevent_default();
         } else {
             key.emit(event);
@@ -745,7 +754,7 @@ fn listen(ctx: &Context<App>) {
     browser::listen_for_files(open_files(&send));
     let size = ctx.link().callback(|()| AppMsg::Measure);
     let on_size = Closure::<dyn Fn()>::new(move || size.emit(()));
-    let seen = ctx.link().callback(|()| AppMsg::Seen);
+    let seen = ctx.link().callback(|()| AppMsg::VisibilityChanged);
     browser::listen("visibilitychange", move |_: web_sys::Event| seen.emit(()));
     let page = ctx.link().callback(AppMsg::Page);
     let hidden = page.clone();

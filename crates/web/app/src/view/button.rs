@@ -12,43 +12,43 @@ pub fn button(
     cx: ViewContext<'_>,
     class: &'static str,
     id: &'static str,
-    sign: &'static str,
+    icon_name: &'static str,
     key: &str,
     msg: impl Into<Msg>,
 ) -> Html {
-    button_unless(cx, false, class, id, sign, key, msg)
+    button_with_disabled(cx, false, class, id, icon_name, key, msg)
 }
 
 /// Like `button`, but can be disabled.
-pub fn button_unless(
+pub fn button_with_disabled(
     cx: ViewContext<'_>,
     disabled: bool,
     class: &'static str,
     id: &'static str,
-    sign: &'static str,
+    icon_name: &'static str,
     key: &str,
     msg: impl Into<Msg>,
 ) -> Html {
-    any(
+    render_button(
         cx,
         disabled,
-        (class, id.into(), sign),
+        (class, id.into(), icon_name),
         (cx.t(key), None),
         msg.into(),
     )
 }
 
-/// An icon-only button. `words` is its tooltip and accessible name.
+/// An icon-only button. `text` is its tooltip and accessible name.
 pub fn icon_button(
     cx: ViewContext<'_>,
     class: &'static str,
     id: &'static str,
-    sign: &'static str,
-    words: String,
+    icon_name: &'static str,
+    text: String,
     msg: impl Into<Msg>,
 ) -> Html {
-    let label = (String::new(), Some(words));
-    any(cx, false, (class, id.into(), sign), label, msg.into())
+    let label = (String::new(), Some(text));
+    render_button(cx, false, (class, id.into(), icon_name), label, msg.into())
 }
 
 /// A button with a class, a test id and an icon, and a label that is already translated.
@@ -58,20 +58,20 @@ pub fn labeled_button(
     label: String,
     msg: Msg,
 ) -> Html {
-    any(cx, false, names, (label, None), msg)
+    render_button(cx, false, names, (label, None), msg)
 }
 
-fn any(
+fn render_button(
     cx: ViewContext<'_>,
     disabled: bool,
-    (class, id, sign): (&'static str, AttrValue, &str),
+    (class, id, icon_name): (&'static str, AttrValue, &str),
     (label, title): (String, Option<String>),
     msg: Msg,
 ) -> Html {
     html! {
         <button type="button" {class} data-testid={id} {disabled} aria-label={title.clone()} {title}
             onclick={cx.on(msg)}>
-            if !sign.is_empty() { { icon(sign) } }
+            if !icon_name.is_empty() { { icon(icon_name) } }
             { label }
         </button>
     }

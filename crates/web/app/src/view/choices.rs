@@ -4,7 +4,7 @@ use yew::prelude::*;
 
 use crate::{
     update::Msg,
-    view::context::{ViewContext, yes},
+    view::context::{ViewContext, bool_attr},
 };
 
 /// One of the buttons.
@@ -12,28 +12,31 @@ pub struct Choice {
     /// Its test id.
     pub id: String,
     /// Its label.
-    pub words: String,
+    pub text: String,
     /// Whether it is selected.
-    pub holds: bool,
+    pub is_selected: bool,
     /// The message that a click sends.
     pub msg: Msg,
 }
 
-/// The group. If it is `closed`, its buttons are disabled.
+/// The group. If `disabled` is set, so are all its buttons.
 pub fn choices(
     cx: ViewContext<'_>,
     class: &'static str,
     label: String,
-    closed: bool,
+    disabled: bool,
     all: Vec<Choice>,
 ) -> Html {
     // The Tab key reaches only the selected button, or the first one if none is selected.
-    let stop = all.iter().position(|choice| choice.holds).unwrap_or(0);
+    let stop = all
+        .iter()
+        .position(|choice| choice.is_selected)
+        .unwrap_or(0);
     let button = |(at, choice): (usize, Choice)| {
         html! {
-            <button type="button" role="radio" aria-checked={yes(choice.holds)}
+            <button type="button" role="radio" aria-checked={bool_attr(choice.is_selected)}
                 tabindex={if at == stop { "0" } else { "-1" }} data-testid={choice.id}
-                disabled={closed} onclick={cx.on(choice.msg)}>{ choice.words }</button>
+                disabled={disabled} onclick={cx.on(choice.msg)}>{ choice.text }</button>
         }
     };
     html! {

@@ -4,7 +4,7 @@ use types::{frame::StoreFrame, id::StoreId, store::Region};
 use yew::prelude::*;
 
 use super::{
-    context::{ViewContext, yes},
+    context::{ViewContext, bool_attr},
     icons::icon,
     overlay::menu,
     stage::header::on_click,
@@ -16,7 +16,7 @@ use crate::{
 };
 
 /// A menu entry. A disabled one stays visible and shows the reason, unless an embed hides it.
-pub fn entry(cx: ViewContext<'_>, command: Command) -> Html {
+pub fn menu_entry(cx: ViewContext<'_>, command: Command) -> Html {
     let view = cx.state.command(command);
     if is_hidden(&view) {
         return Html::default();
@@ -28,19 +28,22 @@ pub fn entry(cx: ViewContext<'_>, command: Command) -> Html {
     let why = reason.map(|why| cx.t(why.key())).unwrap_or_default();
     let item = menu::item(cx, id, view.icon, label, view.shortcut, msg, &why);
     match reason.and_then(|why| why.topic(command.store())) {
-        Some(topic) => html! { <div class="mi-why">{ item }{ why::ask(cx, topic) }</div> },
+        Some(topic) => html! { <div class="mi-why">{ item }{ why::why_button(cx, topic) }</div> },
         None => item,
     }
 }
 
 /// Menu entries in this order.
-pub fn entries(cx: ViewContext<'_>, commands: &[Command]) -> Html {
-    commands.iter().map(|command| entry(cx, *command)).collect()
+pub fn menu_entries(cx: ViewContext<'_>, commands: &[Command]) -> Html {
+    commands
+        .iter()
+        .map(|command| menu_entry(cx, *command))
+        .collect()
 }
 
 /// Menu entries for global commands.
-pub fn global(cx: ViewContext<'_>, commands: &[&'static Definition]) -> Html {
-    let entry = |one: &&'static Definition| entry(cx, one.command());
+pub fn global_entries(cx: ViewContext<'_>, commands: &[&'static Definition]) -> Html {
+    let entry = |def: &&'static Definition| menu_entry(cx, def.command());
     commands.iter().map(entry).collect()
 }
 
@@ -57,7 +60,7 @@ fn button_for(cx: ViewContext<'_>, command: Command, msg: Msg) -> Html {
     let class = classes!("btn", "sm", view.question.map(|_| "danger"));
     html! {
         <button type="button" {class} data-testid={format!("do-{}", view.id)}
-            aria-disabled={yes(view.availability.is_err())} title={title(cx, &view)}
+            aria-disabled={bool_attr(view.availability.is_err())} title={tooltip(cx, &view)}
             onclick={on_click(cx, msg)}>
             { icon(view.icon) }<span>{ cx.t(view.label) }</span>
         </button>
@@ -65,16 +68,16 @@ fn button_for(cx: ViewContext<'_>, command: Command, msg: Msg) -> Html {
 }
 
 /// A button with only an icon.
-pub fn tool(cx: ViewContext<'_>, command: Command, on: bool) -> Html {
+pub fn tool_button(cx: ViewContext<'_>, command: Command, on: bool) -> Html {
     let view = cx.state.command(command);
     if is_hidden(&view) {
         return Html::default();
     }
-    let title = title(cx, &view);
+    let title = tooltip(cx, &view);
     html! {
         <button type="button" class={classes!("ib", on.then_some("on"))}
             data-testid={format!("do-{}", view.id)}
-            aria-disabled={yes(view.availability.is_err())} aria-label={title.clone()} {title}
+            aria-disabled={bool_attr(view.availability.is_err())} aria-label={title.clone()} {title}
             aria-pressed={on.then_some("true")}
             onclick={on_click(cx, Msg::Run(command))}>
             { icon(view.icon) }
@@ -88,7 +91,7 @@ fn is_hidden(view: &CommandView) -> bool {
 }
 
 /// The label and the shortcut, or why the command is disabled.
-fn title(cx: ViewContext<'_>, view: &CommandView) -> String {
+fn tooltip(cx: ViewContext<'_>, view: &CommandView) -> String {
     let label = cx.t(view.label);
     match (&view.availability, view.shortcut) {
         (Err(why), _) => format!("{label}: {}", cx.t(why.key())),
@@ -98,7 +101,12 @@ fn title(cx: ViewContext<'_>, view: &CommandView) -> String {
 }
 
 /// A group of commands, with the less common ones collapsed.
-fn group(cx: ViewContext<'_>, title: String, usual: &[Command], more: &[Command]) -> Html {
+fn render_command_group(
+    cx: ViewContext<'_>,
+    title: String,
+    common: &[Command],
+    more: &[Command],
+) -> Html {
     // Another store may have been selected since the last rendering.
     let here = |command: &Command| button_for(cx, *command, Msg::RunOnSelected(*command));
     let buttons = |commands: &[Command]| -> Html {
@@ -107,7 +115,7 @@ fn group(cx: ViewContext<'_>, title: String, usual: &[Command], more: &[Command]
     html! {
         <div class="command-group" role="group" aria-label={title.clone()}>
             <h3>{ title }</h3>
-            { buttons(usual) }
+            { buttons(common) }
             <details>
                 <summary class="btn sm">{ cx.t("commands-more") }{ icon("chevron") }</summary>
                 { buttons(more) }
@@ -117,30 +125,30 @@ fn group(cx: ViewContext<'_>, title: String, usual: &[Command], more: &[Command]
 }
 
 /// The store commands below the inspector's *Store* tab.
-pub fn on_store(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
+pub fn store_commands(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let id = store.id;
     let title = cx.tr("commands-store", [("store", id.to_string().into())]);
-    let usual = [&commands::PAUSE, &commands::ISOLATE];
-    let more = commands::STORE_GROUPS.iter().flat_map(|one| one.commands);
-    let more: Vec<Command> = more.map(|one| one.on(id)).collect();
-    group(cx, title, &usual.map(|one| one.on(id)), &more)
+    let common = [&commands::PAUSE, &commands::ISOLATE];
+    let more = commands::STORE_GROUPS.iter().flat_map(|def| def.commands);
+    let more: Vec<Command> = more.map(|def| def.on(id)).collect();
+    render_command_group(cx, title, &common.map(|def| def.on(id)), &more)
 }
 
 /// The commands for the shown region and its peer on a store.
-pub fn on_region(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
+pub fn region_commands(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let Some(region) = cx.state.region() else {
         return Html::default();
     };
     let title = cx.tr("region-here", [("region", region.id.to_string().into())]);
-    let mut commands = on_peer(region, store.id);
+    let mut commands = peer_commands(region, store.id);
     let more = commands.split_off(commands.len().min(2));
-    let on_all = commands::ON_REGION.iter().map(|one| one.command());
+    let on_all = commands::ON_REGION.iter().map(|def| def.command());
     let more: Vec<Command> = more.into_iter().chain(on_all).collect();
-    group(cx, title, &commands, &more)
+    render_command_group(cx, title, &commands, &more)
 }
 
 /// The region commands for a store, most common first.
-pub fn on_peer(region: &Region, store: StoreId) -> Vec<Command> {
+pub fn peer_commands(region: &Region, store: StoreId) -> Vec<Command> {
     let commands = match region.peer_on(store) {
         Some(_) => commands::WITH_PEER,
         None => commands::WITHOUT_PEER,

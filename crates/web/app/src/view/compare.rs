@@ -19,14 +19,14 @@ pub fn compare(cx: ViewContext<'_>) -> Option<Html> {
     Some(html! {
         <main class="compare" data-testid="compare">
             <h1 class="heard">{ cx.t("compare-open") }</h1>
-            { run(cx, comparison, with_bug, cx.t("compare-bug"), title) }
-            { between(cx, comparison) }
-            { run(cx, comparison, correct, cx.t("compare-correct"), None) }
+            { render_run(cx, comparison, with_bug, cx.t("compare-bug"), title) }
+            { render_divider(cx, comparison) }
+            { render_run(cx, comparison, correct, cx.t("compare-correct"), None) }
         </main>
     })
 }
 
-fn run(
+fn render_run(
     cx: ViewContext<'_>,
     comparison: &Comparison,
     run: &ComparedRun,
@@ -50,16 +50,16 @@ fn run(
 }
 
 /// The first difference, and the slider that moves both runs.
-fn between(cx: ViewContext<'_>, comparison: &Comparison) -> Html {
+fn render_divider(cx: ViewContext<'_>, comparison: &Comparison) -> Html {
     let (begin, end) = comparison.span();
     let ms = |at: VirtualTime| (at.get() / 1_000).to_string();
-    let move_to = cx.typed(|text: String| {
+    let move_to = cx.on_input(|text: String| {
         let ms = text.parse().unwrap_or(0_u64);
         PastMsg::CompareAt(VirtualTime::new(ms * 1_000))
     });
     html! {
         <div class="cp-between">
-            { difference(cx, comparison) }
+            { render_difference(cx, comparison) }
             <label class="cp-slider">
                 <span>{ seconds(comparison.now().get()) }{ " s" }</span>
                 <input type="range" data-testid="compare-time" min={ms(begin)} max={ms(end)}
@@ -71,17 +71,17 @@ fn between(cx: ViewContext<'_>, comparison: &Comparison) -> Html {
     }
 }
 
-fn difference(cx: ViewContext<'_>, comparison: &Comparison) -> Html {
+fn render_difference(cx: ViewContext<'_>, comparison: &Comparison) -> Html {
     let Some(difference) = &comparison.difference else {
         return html! { <p>{ cx.t("compare-same") }</p> };
     };
     let say = |(run, fact): (&ComparedRun, &Option<FactFrame>)| {
         let frame = run.state.frame.as_deref();
-        let told = fact.as_ref().zip(frame).map(|(fact, frame)| {
-            let words = cx.say(&facts::sentence(fact, frame, &run.state.feed.peers));
-            html! { <><b>{ fact.store.to_string() }</b>{ " " }{ words }</> }
+        let description = fact.as_ref().zip(frame).map(|(fact, frame)| {
+            let text = cx.format(&facts::describe(fact, frame, &run.state.feed.peers));
+            html! { <><b>{ fact.store.to_string() }</b>{ " " }{ text }</> }
         });
-        told.unwrap_or_else(|| html! { { cx.t("compare-nothing") } })
+        description.unwrap_or_else(|| html! { { cx.t("compare-nothing") } })
     };
     let [with_bug, correct] = &difference.facts;
     let at = seconds(difference.at.get());

@@ -17,7 +17,7 @@ pub struct ViewContext<'a> {
     /// The state to show.
     pub state: &'a State,
     /// The texts in the current language.
-    pub words: &'a Locale,
+    pub locale: &'a Locale,
     /// The term explanations, or `None` until the user first opens one.
     pub terms: Option<&'a Locale>,
     /// The style sheet and texts of *Run your own Raft*.
@@ -30,19 +30,19 @@ impl ViewContext<'_> {
     /// The text for `key`.
     #[must_use]
     pub fn t(&self, key: &str) -> String {
-        self.words.t(key)
+        self.locale.t(key)
     }
 
     /// The text for `key` with values inserted.
     #[must_use]
     pub fn tr<const N: usize>(&self, key: &str, args: [(&'static str, Arg); N]) -> String {
-        self.words.tr(key, args)
+        self.locale.tr(key, args)
     }
 
     /// Localizes a message.
     #[must_use]
-    pub fn say(&self, sentence: &Message) -> String {
-        self.words.say(sentence)
+    pub fn format(&self, sentence: &Message) -> String {
+        self.locale.translate(sentence)
     }
 
     /// The name of the actor in the shown run. Actions in recordings and lessons are not attributed
@@ -66,7 +66,7 @@ impl ViewContext<'_> {
 
     /// A listener that sends what the user typed.
     #[must_use]
-    pub fn typed<M: Into<Msg>>(
+    pub fn on_input<M: Into<Msg>>(
         &self,
         make: impl Fn(String) -> M + 'static,
     ) -> Callback<InputEvent> {
@@ -79,7 +79,7 @@ impl ViewContext<'_> {
 
     /// A listener that sends what the user chose from a list, or the final text of a field.
     #[must_use]
-    pub fn chosen<M: Into<Msg>>(&self, make: impl Fn(String) -> M + 'static) -> Callback<Event> {
+    pub fn on_change<M: Into<Msg>>(&self, make: impl Fn(String) -> M + 'static) -> Callback<Event> {
         self.send.reform(move |event: Event| {
             let target = event.target();
             let list = target.as_ref().and_then(|target| target.dyn_ref());
@@ -93,7 +93,7 @@ impl ViewContext<'_> {
 
     /// A listener that sends whether a checkbox is checked.
     #[must_use]
-    pub fn ticked<M: Into<Msg>>(&self, make: impl Fn(bool) -> M + 'static) -> Callback<Event> {
+    pub fn on_toggle<M: Into<Msg>>(&self, make: impl Fn(bool) -> M + 'static) -> Callback<Event> {
         self.send.reform(move |event: Event| {
             let box_ = event.target_dyn_into::<HtmlInputElement>();
             make(box_.is_some_and(|field| field.checked())).into()
@@ -102,7 +102,7 @@ impl ViewContext<'_> {
 
     /// A listener for a submitted form.
     #[must_use]
-    pub fn sent(&self, msg: impl Into<Msg>) -> Callback<SubmitEvent> {
+    pub fn on_submit(&self, msg: impl Into<Msg>) -> Callback<SubmitEvent> {
         let msg = msg.into();
         self.send.reform(move |event: SubmitEvent| {
             event.prevent_default();
@@ -112,7 +112,7 @@ impl ViewContext<'_> {
 
     /// A listener that sends `msg` when the user presses Enter in a field.
     #[must_use]
-    pub fn entered(&self, msg: impl Into<Msg>) -> Callback<KeyboardEvent> {
+    pub fn on_enter(&self, msg: impl Into<Msg>) -> Callback<KeyboardEvent> {
         let (send, msg) = (self.send.clone(), msg.into());
         Callback::from(move |event: KeyboardEvent| {
             // While an input method composes a character, Enter confirms it.
@@ -140,6 +140,6 @@ pub fn term_pill(term: types::raft::Term) -> Html {
 
 /// The text of a boolean ARIA or data attribute.
 #[must_use]
-pub const fn yes(on: bool) -> &'static str {
+pub const fn bool_attr(on: bool) -> &'static str {
     if on { "true" } else { "false" }
 }

@@ -7,9 +7,9 @@ use protocol::{
 use yew::prelude::*;
 
 use super::{
-    button::{button, button_unless, icon_button},
-    context::{ViewContext, yes},
-    finder::prose,
+    button::{button, button_with_disabled, icon_button},
+    context::{ViewContext, bool_attr},
+    finder::with_code_spans,
     run_heading::back_to_causes,
 };
 use crate::{
@@ -21,7 +21,7 @@ use crate::{
 /// Renders the test's description, its steps, and the bug that makes it fail.
 pub fn panel(cx: ViewContext<'_>, open: &OpenTest, test: &CourseTest) -> Html {
     let now = cx.state.test_step();
-    let begins = open.run.as_ref().map(|run| run.begins.as_slice());
+    let begins = open.run.as_ref().map(|run| run.step_starts.as_slice());
     let begins = begins.unwrap_or_default();
     let go = |to: Option<usize>, id: &'static str, key: &str| {
         let to = to.and_then(|step| begins.get(step));
@@ -37,14 +37,15 @@ pub fn panel(cx: ViewContext<'_>, open: &OpenTest, test: &CourseTest) -> Html {
         html! {
             <li>
                 <button type="button" data-testid="course-step" disabled={begin.is_none()}
-                    data-step={(nth + 1).to_string()} data-failed={yes(failure.is_some())}
+                    data-step={(nth + 1).to_string()} data-failed={bool_attr(failure.is_some())}
                     class={failure.map(|_| "bad")}
                     aria-current={(now == Some(nth)).then_some("step")}
                     data-reveal={(now == Some(nth)).then(|| nth.to_string())}
                     onclick={cx.on(PastMsg::GoTo(Goal::Time(begin.unwrap_or_default())))}>
                     { cx.state.text(&step.text) }
                     if let Some(why) = failure {
-                        <b>{ cx.t("course-fails") }</b><code lang="en">{ message(why) }</code>
+                        <b>{ cx.t("course-fails") }</b>
+                        <code lang="en">{ render_failure(why) }</code>
                     }
                 </button>
             </li>
@@ -52,7 +53,7 @@ pub fn panel(cx: ViewContext<'_>, open: &OpenTest, test: &CourseTest) -> Html {
     };
     html! {
         <aside class="lesson" data-testid="course-test" data-name={test.name.clone()}
-            data-has-bug={yes(open.has_bug)} aria-label={cx.t("course-title")}>
+            data-has-bug={bool_attr(open.has_bug)} aria-label={cx.t("course-title")}>
             <div class="ls-head">
                 { button(cx, "ls-all", "lessons-open", "lesson", "course-title",
                     Msg::Lesson(LessonMsg::List)) }
@@ -60,11 +61,11 @@ pub fn panel(cx: ViewContext<'_>, open: &OpenTest, test: &CourseTest) -> Html {
                     PastMsg::GoLive) }
             </div>
             <h2>{ test.title() }</h2>
-            <div class="ls-body" aria-busy={yes(open.run.is_none())}>
+            <div class="ls-body" aria-busy={bool_attr(open.run.is_none())}>
                 <p>{ cx.state.text(&test.checks) }</p>
                 if open.run.is_none() { <p class="mut">{ cx.t("course-running") }</p> }
                 <ol class="ls-steps">{ for test.steps.iter().enumerate().map(step) }</ol>
-                { for test.bug.iter().map(|bug| shown_bug(cx, open, bug)) }
+                { for test.bug.iter().map(|bug| render_bug(cx, open, bug)) }
                 { back_to_causes(cx) }
             </div>
             <div class="ls-foot">
@@ -78,7 +79,7 @@ pub fn panel(cx: ViewContext<'_>, open: &OpenTest, test: &CourseTest) -> Html {
 
 /// Renders a test's failure message. If it starts with a quoted append, each occurrence of that is
 /// highlighted.
-fn message(why: &str) -> Html {
+fn render_failure(why: &str) -> Html {
     let quoted = why.strip_prefix('"').and_then(|why| why.split_once('"'));
     let Some((append, _)) = quoted else {
         return why.to_owned().into();
@@ -89,7 +90,7 @@ fn message(why: &str) -> Html {
     html! { <>{ for why.split(append).enumerate().map(part) }</> }
 }
 
-fn shown_bug(cx: ViewContext<'_>, open: &OpenTest, bug: &CourseBug) -> Html {
+fn render_bug(cx: ViewContext<'_>, open: &OpenTest, bug: &CourseBug) -> Html {
     let other = PlayTest {
         nth: open.nth,
         has_bug: !open.has_bug,
@@ -102,10 +103,10 @@ fn shown_bug(cx: ViewContext<'_>, open: &OpenTest, bug: &CourseBug) -> Html {
     html! {
         <div class="ls-end">
             <h3>{ cx.t("course-bug") }</h3>
-            <p><b>{ cx.words.say(&injected_bugs::title(&bug.name)) }</b></p>
-            <p>{ prose(&injected_bugs::symptom(cx.words, &bug.name)) }</p>
-            { button_unless(cx, open.run.is_none(), "btn primary", "course-switch", "play", key,
-                Msg::CourseTest(other)) }
+            <p><b>{ cx.locale.translate(&injected_bugs::title(&bug.name)) }</b></p>
+            <p>{ with_code_spans(&injected_bugs::symptom(cx.locale, &bug.name)) }</p>
+            { button_with_disabled(cx, open.run.is_none(), "btn primary", "course-switch", "play",
+                key, Msg::CourseTest(other)) }
         </div>
     }
 }

@@ -33,7 +33,7 @@ use crate::{
 /// The speeds that the embed offers, in thousandths.
 const SPEEDS: [u32; 3] = [100, 500, 1_000];
 /// How many entries of each log are shown.
-const ENTRIES: u64 = 14;
+const LOG_COLUMNS: u64 = 14;
 
 /// Renders the embedded page.
 pub fn embed(cx: ViewContext<'_>) -> Html {
@@ -49,13 +49,13 @@ pub fn embed(cx: ViewContext<'_>) -> Html {
             <header class="em-top">
                 { logo() }
                 <b>{ title.unwrap_or_else(|| cx.t("brand-name")) }</b>
-                <span class="em-sub">{ summary(cx) }</span>
+                <span class="em-sub">{ cluster_summary(cx) }</span>
                 <span class="spacer"></span>
                 { verdict::chips(cx) }
-                { topbar::theme(cx) }
+                { topbar::theme_button(cx) }
                 { icon_button(cx, "ib", "help-open", "help", cx.t("shortcuts-title"),
                     Msg::Open(Overlay::Shortcuts)) }
-                { open_full(cx) }
+                { render_full_page_link(cx) }
             </header>
             if let Some(caption) = caption.filter(|caption| !caption.is_empty()) {
                 <section class="em-caption" aria-label={cx.t("run-label")}>{ caption }</section>
@@ -67,15 +67,15 @@ pub fn embed(cx: ViewContext<'_>) -> Html {
                 if cx.state.window.small { { stage::header::tools(cx) } }
             }
             { verdict::card(cx) }
-            { side(cx) }
-            { rows(cx) }
-            <footer class="em-bar">{ transport(cx) }</footer>
+            { render_side_panels(cx) }
+            { render_rows(cx) }
+            <footer class="em-bar">{ render_playback_controls(cx) }</footer>
         </div>
     }
 }
 
 /// The panels beside the stage, or below it in a narrow embed.
-fn side(cx: ViewContext<'_>) -> Html {
+fn render_side_panels(cx: ViewContext<'_>) -> Html {
     let shows = |part| cx.state.setup.options.shows(part);
     let (has_client, has_inspector) = (shows(Part::Client), shows(Part::Inspector));
     if !(has_client || has_inspector || cx.state.shows_lesson()) {
@@ -95,7 +95,7 @@ fn side(cx: ViewContext<'_>) -> Html {
 }
 
 /// The timeline and the logs, with one row for each store.
-fn rows(cx: ViewContext<'_>) -> Html {
+fn render_rows(cx: ViewContext<'_>) -> Html {
     let shows = |part| cx.state.setup.options.shows(part);
     let (has_timeline, has_log) = (shows(Part::Timeline), shows(Part::Log));
     if !(has_timeline || has_log) {
@@ -104,39 +104,39 @@ fn rows(cx: ViewContext<'_>) -> Html {
     let style = format!(
         "--lanes:{};--lane:{}px",
         cx.state.stores().len(),
-        px(log::lane(cx))
+        px(log::row_height(cx))
     );
     html! {
         <section class="em-rows" {style} aria-label={cx.t("dock-label")}>
             if has_timeline { { lanes::lanes(cx) } }
-            if has_log { { log::matrix(cx, ENTRIES) } }
+            if has_log { { log::matrix(cx, LOG_COLUMNS) } }
         </section>
     }
 }
 
 /// The play button is always there, because the embed may start paused.
-fn transport(cx: ViewContext<'_>) -> Html {
+fn render_playback_controls(cx: ViewContext<'_>) -> Html {
     if !cx.state.setup.options.shows(Part::Controls) {
-        return html! { <>{ topbar::play(cx) }{ topbar::clock(cx) }{ goal(cx) }</> };
+        return html! { <>{ topbar::play_button(cx) }{ topbar::clock(cx) }{ goal(cx) }</> };
     }
     html! {
         <>
             <div class="transport" role="group" aria-label={cx.t("transport-label")}>
-                { topbar::play(cx) }
-                { topbar::step(cx) }
-                { topbar::speeds(cx, &SPEEDS) }
+                { topbar::play_button(cx) }
+                { topbar::step_button(cx) }
+                { topbar::speed_buttons(cx, &SPEEDS) }
             </div>
             { topbar::clock(cx) }
-            { topbar::slow(cx) }
+            { topbar::slowdown_note(cx) }
             <span class="spacer"></span>
             { goal(cx) }
-            { topbar::live(cx) }
-            { command_buttons::tool(cx, commands::RESET.command(), false) }
+            { topbar::status_pill(cx) }
+            { command_buttons::tool_button(cx, commands::RESET.command(), false) }
         </>
     }
 }
 
-fn summary(cx: ViewContext<'_>) -> String {
+fn cluster_summary(cx: ViewContext<'_>) -> String {
     let regions = cx
         .state
         .frame
@@ -152,7 +152,7 @@ fn summary(cx: ViewContext<'_>) -> String {
 /// The link to a tab with the same scene or lesson, or one that takes the same cluster over. Some
 /// browsers separate the disks of frames and tabs. There, the tab starts a new cluster with the
 /// same settings and seed.
-fn open_full(cx: ViewContext<'_>) -> Html {
+fn render_full_page_link(cx: ViewContext<'_>) -> Html {
     let setup = Setup {
         embed: false,
         ..cx.state.setup.clone()
@@ -167,10 +167,10 @@ fn open_full(cx: ViewContext<'_>) -> Html {
         (None, Some(_)) => setup.lessons_url() + &cx.state.lesson_parameters(),
         (None, None) => setup.url(&setup.cluster, cx.state.settings()) + "&take_over=1",
     };
-    let words = cx.t("embed-open-full");
+    let text = cx.t("embed-open-full");
     html! {
         <a class="btn sm" href={address} target="_blank" rel="noopener" data-testid="open-full"
-            title={words.clone()} aria-label={words}>
+            title={text.clone()} aria-label={text}>
             { icon("full") }<span>{ cx.t("embed-open-full") }</span>
         </a>
     }
@@ -178,22 +178,26 @@ fn open_full(cx: ViewContext<'_>) -> Html {
 
 /// Logs new errors to the console for the host page's author. `last` is the number of the last
 /// notice logged, and the updated value is returned.
-pub fn warn(state: &State, words: &Locale, last: u64) -> u64 {
+pub fn log_new_errors(state: &State, locale: &Locale, last: u64) -> u64 {
     if state.phase == Phase::BadUrl && last == 0 {
-        let errors = state.setup.errors.iter().map(variants::setup);
-        errors.for_each(|error| browser::warn(&words.say(&error)));
+        let errors = state
+            .setup
+            .errors
+            .iter()
+            .map(variants::describe_setup_error);
+        errors.for_each(|error| browser::warn(&locale.translate(&error)));
         return 1;
     }
     let new = state.notices.iter().filter(|notice| notice.number > last);
     new.fold(last, |_, notice| {
-        browser::warn(&sentence(words, &notice.what));
+        browser::warn(&notice_text(locale, &notice.what));
         notice.number
     })
 }
 
 /// A notice as text.
-pub fn sentence(words: &Locale, notice: &PageNotice) -> String {
-    let (_, sentences) = variants::explain(notice);
-    let text: Vec<String> = sentences.iter().map(|one| words.say(one)).collect();
+pub fn notice_text(locale: &Locale, notice: &PageNotice) -> String {
+    let (_, sentences) = variants::describe_page_notice(notice);
+    let text: Vec<String> = sentences.iter().map(|one| locale.translate(one)).collect();
     text.join(" ")
 }

@@ -12,13 +12,13 @@ use crate::{
 
 /// The text of a term that is explained on hover, focus and touch.
 pub fn term(cx: ViewContext<'_>, key: &'static str) -> Html {
-    named(key, cx.t(key))
+    labeled_term(key, cx.t(key))
 }
 
 /// Like `term`, with a custom label.
-pub fn named(key: &'static str, words: String) -> Html {
+pub fn labeled_term(key: &'static str, text: String) -> Html {
     html! {
-        <span class="term" tabindex="0" data-about={key} aria-describedby="about">{ words }</span>
+        <span class="term" tabindex="0" data-about={key} aria-describedby="about">{ text }</span>
     }
 }
 
@@ -26,15 +26,15 @@ pub fn named(key: &'static str, words: String) -> Html {
 /// `aria-describedby`. Screen readers then read it with the term, and not as an announcement.
 pub fn explanation(cx: ViewContext<'_>) -> Html {
     let about = cx.state.explanation.as_ref();
-    let told = about.and_then(|about| Some((about, explain(cx, &about.topic)?)));
-    let Some((Explanation { x, y, is_above, .. }, (words, source))) = told else {
+    let content = about.and_then(|about| Some((about, explain(cx, &about.topic)?)));
+    let Some((Explanation { x, y, is_above, .. }, (text, source))) = content else {
         return html! { <div id="about" role="status" aria-live="off" hidden=true></div> };
     };
     html! {
         <div id="about" role="status" aria-live="off" data-testid="about"
             class={classes!("about", is_above.then_some("is-above"))}
             style={format!("--x:{}px;--y:{}px", px(x.round()), px(y.round()))}>
-            <p>{ words }</p>
+            <p>{ text }</p>
             if let Some(source) = source { <small>{ source }</small> }
         </div>
     }
@@ -47,23 +47,26 @@ fn explain(cx: ViewContext<'_>, topic: &Topic) -> Option<(String, Option<String>
             Some((terms.t(key), terms.attribute(key, "source")))
         }
         Topic::Entry(store, index) => {
-            let story = cx.state.explain_entry(*store, *index)?;
-            Some((entry(cx, &story), source(story.standing).map(str::to_owned)))
+            let info = cx.state.explain_entry(*store, *index)?;
+            Some((
+                describe_entry(cx, &info),
+                paper_section(info.status).map(str::to_owned),
+            ))
         }
     }
 }
 
 /// Describes how many voters hold an entry, and whether it is committed or what it still needs.
-pub fn entry(cx: ViewContext<'_>, story: &EntryExplanation) -> String {
-    let index = ("index", story.entry.index.to_string().into());
-    let term = ("term", story.entry.term.get().to_string().into());
-    let held = match story.joint {
+pub fn describe_entry(cx: ViewContext<'_>, info: &EntryExplanation) -> String {
+    let index = ("index", info.entry.index.to_string().into());
+    let term = ("term", info.entry.term.get().to_string().into());
+    let held = match info.joint {
         None => cx.tr(
             "about-entry",
             [
                 index,
                 term,
-                ("holders", story.holders.to_string().into()),
+                ("holders", info.holders.to_string().into()),
                 ("voters", cx.state.voters().to_string().into()),
             ],
         ),
@@ -83,9 +86,9 @@ pub fn entry(cx: ViewContext<'_>, story: &EntryExplanation) -> String {
         let (store, term) = (store.to_string().into(), term.get().to_string().into());
         cx.tr(key, [("store", store), ("term", term)])
     };
-    let why = match story.standing {
+    let why = match info.status {
         CommitStatus::Committed => cx.t("about-entry-committed"),
-        CommitStatus::CommittedUnheard => cx.t("about-entry-unheard"),
+        CommitStatus::CommittedElsewhere => cx.t("about-entry-unheard"),
         CommitStatus::NoLeader => cx.t("about-entry-no-leader"),
         CommitStatus::Contradicted(store, term) => {
             about_leader("about-entry-contradicted", store, term)
@@ -93,15 +96,15 @@ pub fn entry(cx: ViewContext<'_>, story: &EntryExplanation) -> String {
         CommitStatus::EarlierTerm(store, term) => {
             about_leader("about-entry-earlier-term", store, term)
         }
-        CommitStatus::EarlierTermFewDisks(store, term) => {
+        CommitStatus::EarlierTermNoQuorum(store, term) => {
             about_leader("about-entry-few-disks", store, term)
         }
-        CommitStatus::NeedsDisks if story.joint.is_some() => cx.t("about-entry-needs-both"),
-        CommitStatus::NeedsDisks => cx.tr(
+        CommitStatus::AwaitingDisks if info.joint.is_some() => cx.t("about-entry-needs-both"),
+        CommitStatus::AwaitingDisks => cx.tr(
             "about-entry-needs-disks",
             [("quorum", cx.state.quorum().to_string().into())],
         ),
-        CommitStatus::NeedsAnswers(store) => cx.tr(
+        CommitStatus::AwaitingReplies(store) => cx.tr(
             "about-entry-needs-answers",
             [
                 ("store", store.to_string().into()),
@@ -113,16 +116,16 @@ pub fn entry(cx: ViewContext<'_>, story: &EntryExplanation) -> String {
 }
 
 /// The section of the Raft paper that gives the reason.
-const fn source(standing: CommitStatus) -> Option<&'static str> {
+const fn paper_section(standing: CommitStatus) -> Option<&'static str> {
     match standing {
-        CommitStatus::EarlierTerm(..) | CommitStatus::EarlierTermFewDisks(..) => {
+        CommitStatus::EarlierTerm(..) | CommitStatus::EarlierTermNoQuorum(..) => {
             Some("Raft §5.4.2, figure 8")
         }
         CommitStatus::Contradicted(..) => Some("Raft §5.3, figure 7"),
         CommitStatus::NoLeader
         | CommitStatus::Committed
-        | CommitStatus::CommittedUnheard
-        | CommitStatus::NeedsDisks
-        | CommitStatus::NeedsAnswers(_) => Some("Raft §5.3"),
+        | CommitStatus::CommittedElsewhere
+        | CommitStatus::AwaitingDisks
+        | CommitStatus::AwaitingReplies(_) => Some("Raft §5.3"),
     }
 }

@@ -11,8 +11,8 @@ use crate::{
     state::{Phase, finder::Guide, page::Overlay},
     update::{FinderMsg, Msg, PastMsg, PlayTest},
     view::{
-        button::{button, button_unless},
-        context::{ViewContext, yes},
+        button::{button, button_with_disabled},
+        context::{ViewContext, bool_attr},
         icons::icon,
         overlay::dialog,
         run_heading,
@@ -26,7 +26,7 @@ pub fn finder(cx: ViewContext<'_>) -> Html {
     let typed = cx.send.reform(|event: InputEvent| {
         let field = event.target_dyn_into::<HtmlTextAreaElement>();
         let text = field.map(|field| field.value()).unwrap_or_default();
-        Msg::Finder(FinderMsg::Ask(text))
+        Msg::Finder(FinderMsg::Query(text))
     });
     // A short text is fully visible; a long one scrolls.
     let width = if cx.state.window.small { 34 } else { 100 };
@@ -48,21 +48,21 @@ pub fn finder(cx: ViewContext<'_>) -> Html {
                         { cx.tr("finder-failed", [("reason", reason.clone().into())]) }
                     </p>
                 } else if let Some(answer) = &finder.answer {
-                    { filters(cx, answer) }
-                    { status(cx, answer) }
-                    { symptoms(cx, answer) }
+                    { render_filters(cx, answer) }
+                    { render_status(cx, answer) }
+                    { render_symptoms(cx, answer) }
                 } else {
                     <p class="fi-status mut" role="status">{ cx.t("finder-loading") }</p>
                 }
             </div>
-            { own_raft(cx) }
+            { render_own_raft_offer(cx) }
         </>
     };
     dialog::frame(cx, "finder", cx.t("finder-title"), content)
 }
 
 /// The offer to run the user's code. An embed cannot do that, so it links to the full page.
-fn own_raft(cx: ViewContext<'_>) -> Html {
+fn render_own_raft_offer(cx: ViewContext<'_>) -> Html {
     html! {
         <div class="dg-foot fi-own">
             <span>{ cx.t("finder-own-raft") }</span>
@@ -79,11 +79,11 @@ fn own_raft(cx: ViewContext<'_>) -> Html {
     }
 }
 
-fn filters(cx: ViewContext<'_>, answer: &Answer) -> Html {
+fn render_filters(cx: ViewContext<'_>, answer: &Answer) -> Html {
     let course = |course: Course| {
         html! {
             <button type="button" data-testid="finder-course" data-course={course.id()}
-                aria-pressed={yes(answer.course == Some(course))}
+                aria-pressed={bool_attr(answer.course == Some(course))}
                 onclick={cx.on(FinderMsg::Course(course))}>{ course.name() }</button>
         }
     };
@@ -102,7 +102,7 @@ fn filters(cx: ViewContext<'_>, answer: &Answer) -> Html {
                 <label>
                     { cx.t("finder-test") }
                     <Select id="finder-tests" value={answer.test.clone()}
-                        onchange={cx.chosen(FinderMsg::Test)}>
+                        onchange={cx.on_change(FinderMsg::Test)}>
                         <option value="">{ cx.t("finder-all-tests") }</option>
                         { for answer.tests.iter().map(group) }
                     </Select>
@@ -115,7 +115,7 @@ fn filters(cx: ViewContext<'_>, answer: &Answer) -> Html {
 }
 
 /// Says whether an error line matched, and what the user can do next.
-fn status(cx: ViewContext<'_>, answer: &Answer) -> Html {
+fn render_status(cx: ViewContext<'_>, answer: &Answer) -> Html {
     let next = match (answer.course, answer.outcome) {
         (None, Outcome::Empty | Outcome::NoMatch) => "finder-select-course",
         (None, _) => "finder-several-courses",
@@ -138,11 +138,13 @@ fn status(cx: ViewContext<'_>, answer: &Answer) -> Html {
 }
 
 /// The symptoms of the answer. The catalog lists those without an error line separately.
-fn symptoms(cx: ViewContext<'_>, answer: &Answer) -> Html {
+fn render_symptoms(cx: ViewContext<'_>, answer: &Answer) -> Html {
     let list = |has_line: bool| {
         let all = answer.found.iter().enumerate();
         let listed = all.filter(|(_, found)| found.line.is_empty() != has_line);
-        let items: Vec<Html> = listed.map(|(nth, found)| symptom(cx, nth, found)).collect();
+        let items: Vec<Html> = listed
+            .map(|(nth, found)| render_symptom(cx, nth, found))
+            .collect();
         html! {
             if !items.is_empty() {
                 <h2>{ cx.t(if has_line { "finder-lines" } else { "finder-behaviors" }) }</h2>
@@ -153,7 +155,7 @@ fn symptoms(cx: ViewContext<'_>, answer: &Answer) -> Html {
     html! { <>{ list(true) }{ list(false) }</> }
 }
 
-fn symptom(cx: ViewContext<'_>, nth: usize, found: &Found) -> Html {
+fn render_symptom(cx: ViewContext<'_>, nth: usize, found: &Found) -> Html {
     let is_open = cx.state.finder.symptom == Some(nth);
     let piece = |piece: &Piece| match piece.is_marked && found.is_pasted {
         true => html! { <mark>{ piece.text.clone() }</mark> },
@@ -162,20 +164,20 @@ fn symptom(cx: ViewContext<'_>, nth: usize, found: &Found) -> Html {
     html! {
         <li>
             <button type="button" class="fi-symptom" data-testid="finder-symptom"
-                data-symptom={found.id.clone()} aria-expanded={yes(is_open)}
+                data-symptom={found.id.clone()} aria-expanded={bool_attr(is_open)}
                 onclick={cx.on(FinderMsg::Symptom((!is_open).then_some(nth)))}>
                 { icon("chevron") }
                 <div>
                     if !found.line.is_empty() { <samp>{ for found.line.iter().map(piece) }</samp> }
-                    <span>{ prose(&found.meaning) }</span>
+                    <span>{ with_code_spans(&found.meaning) }</span>
                 </div>
             </button>
-            if is_open { { checklist(cx, found) } }
+            if is_open { { render_checklist(cx, found) } }
         </li>
     }
 }
 
-fn checklist(cx: ViewContext<'_>, found: &Found) -> Html {
+fn render_checklist(cx: ViewContext<'_>, found: &Found) -> Html {
     let has_several = found.causes.len() > 1;
     let causes = found.causes.iter().enumerate();
     html! {
@@ -183,13 +185,13 @@ fn checklist(cx: ViewContext<'_>, found: &Found) -> Html {
             <h3>{ cx.t("finder-causes") }</h3>
             <p>{ cx.t("finder-causes-note") }</p>
             if has_several && !found.ask.is_empty() {
-                <p><b>{ cx.t("finder-ask") }</b>{ " " }{ prose(&found.ask) }</p>
+                <p><b>{ cx.t("finder-ask") }</b>{ " " }{ with_code_spans(&found.ask) }</p>
             }
-            <ul>{ for causes.map(|(nth, one)| cause(cx, nth, one, has_several)) }</ul>
+            <ul>{ for causes.map(|(nth, one)| render_cause(cx, nth, one, has_several)) }</ul>
             <div class="fi-checklist-end">
                 if cx.state.finder.demonstrable().len() > 1 && !cx.state.setup.embed {
-                    { button_unless(cx, cx.state.phase != Phase::Open, "btn sm", "finder-guess", "",
-                        "finder-guess", FinderMsg::Guess) }
+                    { button_with_disabled(cx, cx.state.phase != Phase::Open, "btn sm",
+                        "finder-guess", "", "finder-guess", FinderMsg::Guess) }
                 }
                 if !found.seen_in.is_empty() { <code>{ found.seen_in.clone() }</code> }
             </div>
@@ -197,7 +199,7 @@ fn checklist(cx: ViewContext<'_>, found: &Found) -> Html {
     }
 }
 
-fn cause(cx: ViewContext<'_>, nth: usize, cause: &Cause, has_sign: bool) -> Html {
+fn render_cause(cx: ViewContext<'_>, nth: usize, cause: &Cause, has_sign: bool) -> Html {
     let is_open = cx.state.finder.cause == Some(nth);
     let id = cause.id.clone();
     html! {
@@ -205,25 +207,25 @@ fn cause(cx: ViewContext<'_>, nth: usize, cause: &Cause, has_sign: bool) -> Html
             <label class="tick">
                 <input type="checkbox" data-testid="finder-rule-out" data-cause={cause.id.clone()}
                     checked={cx.state.finder.ruled_out.contains(&cause.id)}
-                    onchange={cx.ticked(move |on| FinderMsg::RuleOut(id.clone(), on))} />
-                <b>{ prose(&cause.title) }</b>
+                    onchange={cx.on_toggle(move |on| FinderMsg::RuleOut(id.clone(), on))} />
+                <b>{ with_code_spans(&cause.title) }</b>
             </label>
             <dl>
                 if has_sign { <dt>{ cx.t("finder-sign") }</dt><dd>{ cause.sign.clone() }</dd> }
-                <dt>{ cx.t("finder-check") }</dt><dd>{ prose(&cause.check) }</dd>
+                <dt>{ cx.t("finder-check") }</dt><dd>{ with_code_spans(&cause.check) }</dd>
             </dl>
             <button type="button" class="fi-toggle" data-testid="finder-cause"
-                data-cause={cause.id.clone()} aria-expanded={yes(is_open)}
+                data-cause={cause.id.clone()} aria-expanded={bool_attr(is_open)}
                 onclick={cx.on(FinderMsg::Cause((!is_open).then_some(nth)))}>
                 { icon("chevron") }
                 { cx.t(if cause.demo.is_some() { "finder-fix-and-demo" } else { "finder-fix" }) }
             </button>
-            if is_open { { fix(cx, cause) } }
+            if is_open { { render_fix(cx, cause) } }
         </li>
     }
 }
 
-fn fix(cx: ViewContext<'_>, cause: &Cause) -> Html {
+fn render_fix(cx: ViewContext<'_>, cause: &Cause) -> Html {
     let is_everywhere = cause.demo.as_ref().is_some_and(|demo| demo.is_everywhere);
     let shows = match (&cx.state.finder.waiting, is_everywhere) {
         (Some((_, demo)), _) => match cx.state.store_for(demo.target) {
@@ -235,15 +237,15 @@ fn fix(cx: ViewContext<'_>, cause: &Cause) -> Html {
     };
     html! {
         <div class="fi-fix" data-testid="finder-details" data-cause={cause.id.clone()}>
-            <p>{ prose(&cause.fix) }</p>
+            <p>{ with_code_spans(&cause.fix) }</p>
             if !cause.code.is_empty() {
                 <pre tabindex="0" aria-label={cx.t("finder-code")}><code>
-                    { for cause.code.iter().map(code) }
+                    { for cause.code.iter().map(render_code_line) }
                 </code></pre>
             }
             // An embed has no space for a demo.
             if !cx.state.setup.embed {
-                <div>{ show_button(cx, cause) }{ more(cx, cause) }</div>
+                <div>{ render_demo_buttons(cx, cause) }{ render_related_links(cx, cause) }</div>
                 if cause.demo.is_some() {
                     <small role="status"><b>{ cx.t("finder-show") }</b>{ " " }{ shows }</small>
                 } else if is_offered(&cause.bug) {
@@ -257,12 +259,12 @@ fn fix(cx: ViewContext<'_>, cause: &Cause) -> Html {
 }
 
 /// The scene and the lesson that show the cause.
-fn more(cx: ViewContext<'_>, cause: &Cause) -> Html {
+fn render_related_links(cx: ViewContext<'_>, cause: &Cause) -> Html {
     html! {
         <>
             if !cause.scene.is_empty() {
-                { button_unless(cx, cx.state.phase != Phase::Open, "btn", "finder-scene", "play",
-                    &format!("scene-{}", cause.scene),
+                { button_with_disabled(cx, cx.state.phase != Phase::Open, "btn", "finder-scene",
+                    "play", &format!("scene-{}", cause.scene),
                     PastMsg::Open(OtherRun::Scene(cause.scene.clone()))) }
             }
             if !cause.lesson.is_empty() {
@@ -275,7 +277,7 @@ fn more(cx: ViewContext<'_>, cause: &Cause) -> Html {
     }
 }
 
-fn code(line: &CodeLine) -> Html {
+fn render_code_line(line: &CodeLine) -> Html {
     let text = format!("{}\n", line.text);
     match line.mark {
         '+' => html! { <ins>{ text }</ins> },
@@ -285,14 +287,14 @@ fn code(line: &CodeLine) -> Html {
 }
 
 /// The buttons that show the bug.
-fn show_button(cx: ViewContext<'_>, cause: &Cause) -> Html {
+fn render_demo_buttons(cx: ViewContext<'_>, cause: &Cause) -> Html {
     let Some(demo) = &cause.demo else {
-        return failing_test(cx, cause);
+        return render_test_button(cx, cause);
     };
     html! {
         <>
             if !demo.is_fatal {
-                { button_unless(cx, cx.state.phase != Phase::Open, "btn", "finder-watch",
+                { button_with_disabled(cx, cx.state.phase != Phase::Open, "btn", "finder-watch",
                     "play", "finder-watch", FinderMsg::Watch) }
             }
             <button type="button" class="btn" data-testid="finder-show"
@@ -305,7 +307,7 @@ fn show_button(cx: ViewContext<'_>, cause: &Cause) -> Html {
 }
 
 /// The button for a course test that fails with the bug, for a cause without steps of its own.
-fn failing_test(cx: ViewContext<'_>, cause: &Cause) -> Html {
+fn render_test_button(cx: ViewContext<'_>, cause: &Cause) -> Html {
     let has_bug = true;
     let play = |nth| cx.on(Msg::CourseTest(PlayTest { nth, has_bug }));
     let course = cx.state.finder.shown_course();
@@ -322,7 +324,7 @@ fn failing_test(cx: ViewContext<'_>, cause: &Cause) -> Html {
 }
 
 /// Renders text with backtick-delimited code spans.
-pub fn prose(text: &str) -> Html {
+pub fn with_code_spans(text: &str) -> Html {
     let part = |(nth, part): (usize, &str)| match nth % 2 {
         0 => html! { { part.to_owned() } },
         _ => html! { <code>{ part.to_owned() }</code> },
@@ -346,19 +348,19 @@ pub fn guide(cx: ViewContext<'_>) -> Html {
         <section class="guide" data-testid="guide" data-bug={guide.demo.bug.clone()}
             aria-label={cx.t("guide-label")}>
             { icon("bolt") }
-            <p><b>{ prose(&guide.title) }</b><small>{ place }</small></p>
+            <p><b>{ with_code_spans(&guide.title) }</b><small>{ place }</small></p>
             <ol>{ for steps.map(|(nth, step)| step_button(cx, guide, nth, *step)) }</ol>
             <p class={classes!("gd-effect", is_done.then_some("is-on"))}>
-                { prose(&guide.demo.effect) }
+                { with_code_spans(&guide.demo.effect) }
             </p>
-            { run_heading::back(cx, &Overlay::Finder) }
+            { run_heading::back_button(cx, &Overlay::Finder) }
             { button(cx, "btn sm", "guide-remove", "", "guide-remove", FinderMsg::Remove) }
         </section>
     }
 }
 
 fn step_button(cx: ViewContext<'_>, guide: &Guide, nth: usize, step: Step) -> Html {
-    let why = match cx.state.step(nth) {
+    let why = match cx.state.demo_step(nth) {
         Some(Err(why)) => Some(cx.t(why.key())),
         _ => None,
     };
@@ -368,12 +370,12 @@ fn step_button(cx: ViewContext<'_>, guide: &Guide, nth: usize, step: Step) -> Ht
         std::cmp::Ordering::Greater => "btn sm",
     };
     let store = guide.store.to_string();
-    let words = cx.tr(step_key(step), [("store", store.into())]);
+    let text = cx.tr(step_key(step), [("store", store.into())]);
     html! {
         <li><button type="button" {class} data-testid="guide-step" data-step={step.name()}
-            aria-disabled={yes(why.is_some())} title={why}
-            onclick={cx.on(FinderMsg::Do(nth))}>
-            <i>{ nth + 1 }</i>{ words }
+            aria-disabled={bool_attr(why.is_some())} title={why}
+            onclick={cx.on(FinderMsg::RunStep(nth))}>
+            <i>{ nth + 1 }</i>{ text }
         </button></li>
     }
 }

@@ -18,7 +18,7 @@ pub fn icon(name: &str) -> Html {
 
 /// The icon of a role.
 pub fn role_icon(role: types::raft::Role) -> Html {
-    let name = crate::i18n::variants::role(role);
+    let name = crate::i18n::variants::role_name(role);
     html! {
         <svg class="ic rg" aria-hidden="true"><use href={format!("#i-r-{name}")} /></svg>
     }

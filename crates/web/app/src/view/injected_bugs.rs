@@ -14,26 +14,26 @@ use crate::{
 };
 
 /// A list of all injected bugs, with the symptom of the chosen one below.
-pub fn choice(cx: ViewContext<'_>, store: &StoreFrame, id: &'static str) -> Html {
+pub fn bug_select(cx: ViewContext<'_>, store: &StoreFrame, id: &'static str) -> Html {
     if cx.state.is_guessing() {
         return Html::default();
     }
     let chosen = cx.state.injected_bug(store);
-    let words = cx.t("bugs-label");
+    let text = cx.t("bugs-label");
     let what = match chosen {
         None => cx.t("bugs-explained"),
-        Some(name) => injected_bugs::symptom(cx.words, name),
+        Some(name) => injected_bugs::symptom(cx.locale, name),
     };
     html! {
         <div class="rules">
             <label>
-                <span>{ words }</span>
+                <span>{ text }</span>
                 <Select {id} value={chosen.unwrap_or_default().to_owned()}
-                    onchange={cx.chosen(|name| {
+                    onchange={cx.on_change(|name| {
                         StoreMsg::InjectBugHere(Some(name).filter(|name| !name.is_empty()))
                     })}>
                     <option value="">{ cx.t("bugs-correct") }</option>
-                    { for CHAPTERS.iter().map(|chapter| group(cx, *chapter)) }
+                    { for CHAPTERS.iter().map(|chapter| render_chapter(cx, *chapter)) }
                 </Select>
             </label>
             <small>
@@ -44,11 +44,11 @@ pub fn choice(cx: ViewContext<'_>, store: &StoreFrame, id: &'static str) -> Html
     }
 }
 
-fn group(cx: ViewContext<'_>, (heading, names): (&str, &[&'static str])) -> Html {
+fn render_chapter(cx: ViewContext<'_>, (heading, names): (&str, &[&'static str])) -> Html {
     let option = |name: &&'static str| {
         html! {
-            <option value={*name} title={injected_bugs::symptom(cx.words, name)}>
-                { cx.words.say(&injected_bugs::title(name)) }
+            <option value={*name} title={injected_bugs::symptom(cx.locale, name)}>
+                { cx.locale.translate(&injected_bugs::title(name)) }
             </option>
         }
     };
@@ -61,7 +61,7 @@ fn is_waiting(store: &StoreFrame, chosen: Option<&str>) -> bool {
 }
 
 /// A mark for a store with an injected bug.
-pub fn mark(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
+pub fn bug_badge(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let Some(name) = store
         .rules_in_force
         .as_ref()
@@ -70,11 +70,11 @@ pub fn mark(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
         return Html::default();
     };
     let sentence = Message::new("bugs-broken").with("rule", injected_bugs::title(name));
-    let words = cx.say(&sentence);
+    let text = cx.format(&sentence);
     html! {
         <span class="p-rule" data-testid="bug-mark" data-rule={name.clone()}
-            title={format!("{words}. {}", injected_bugs::symptom(cx.words, name))}>
-            { icon("bolt") }<span>{ cx.words.say(&injected_bugs::title(name)) }</span>
+            title={format!("{text}. {}", injected_bugs::symptom(cx.locale, name))}>
+            { icon("bolt") }<span>{ cx.locale.translate(&injected_bugs::title(name)) }</span>
         </span>
     }
 }

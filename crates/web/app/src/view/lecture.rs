@@ -6,7 +6,7 @@ use yew::prelude::*;
 use super::{
     button::button,
     command_buttons,
-    context::{ViewContext, yes},
+    context::{ViewContext, bool_attr},
     icons::icon,
     run_heading,
 };
@@ -27,7 +27,7 @@ pub fn heading(cx: ViewContext<'_>, file: &ScenarioFile) -> Html {
             } else {
                 <div class="gd-act is-exercise">
                     { goal(cx) }
-                    { command_buttons::tool(cx, commands::RESET.command(), false) }
+                    { command_buttons::tool_button(cx, commands::RESET.command(), false) }
                     <a class="ib" data-testid="exercise-leave" title={leave.clone()}
                         href={cx.state.setup.lesson_url(None)} aria-label={leave}>
                         { icon("x") }
@@ -43,14 +43,15 @@ pub fn goal(cx: ViewContext<'_>) -> Html {
     let Some(is_reached) = cx.state.host.is_reached else {
         return Html::default();
     };
-    let (sign, key) = match is_reached {
+    let (icon_name, key) = match is_reached {
         true => ("check", "embed-goal-reached"),
         false => ("x", "embed-goal-missed"),
     };
     html! {
         <>
-            <b class="em-goal" role="status" data-testid="goal" data-reached={yes(is_reached)}>
-                { icon(sign) }{ cx.t(key) }
+            <b class="em-goal" role="status" data-testid="goal"
+                data-reached={bool_attr(is_reached)}>
+                { icon(icon_name) }{ cx.t(key) }
             </b>
             if cx.state.can_submit() {
                 { button(cx, "btn sm primary", "hand-in", "", "hand-in", PastMsg::Share) }
@@ -72,7 +73,7 @@ pub fn chapters(cx: ViewContext<'_>) -> Html {
         };
         html! {
             <button type="button" data-testid="chapter" title={title.clone()}
-                aria-current={yes(nth == files.chapter)}
+                aria-current={bool_attr(nth == files.chapter)}
                 onclick={cx.on(Msg::Presenter(Present::Chapter(nth)))}>
                 <i>{ nth + 1 }</i>{ title }
             </button>

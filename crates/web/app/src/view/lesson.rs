@@ -5,9 +5,9 @@ use yew::prelude::*;
 
 use super::{
     button::button,
-    context::{ViewContext, yes},
+    context::{ViewContext, bool_attr},
     course,
-    finder::prose,
+    finder::with_code_spans,
     icons::icon,
     overlay::dialog,
 };
@@ -28,7 +28,7 @@ pub fn lesson(cx: ViewContext<'_>) -> Html {
                 { cx.tr("lesson-failed", [("reason", reason.clone().into())]) }
             </p>
         },
-        (None, Some(view)) => open(cx, view),
+        (None, Some(view)) => render_open_lesson(cx, view),
         (None, None) => html! { <p class="ls-body mut">{ cx.t("lesson-loading") }</p> },
     };
     let leave = cx.t("lesson-leave");
@@ -37,7 +37,7 @@ pub fn lesson(cx: ViewContext<'_>) -> Html {
             <div class="ls-head">
                 { button(cx, "ls-all", "lessons-open", "lesson", "lessons-title",
                     Msg::Lesson(LessonMsg::List)) }
-                <a class="ib sm" data-testid="lesson-leave" href={url(cx, None)}
+                <a class="ib sm" data-testid="lesson-leave" href={lesson_url(cx, None)}
                     title={leave.clone()} aria-label={leave}>{ icon("x") }</a>
             </div>
             { body }
@@ -45,7 +45,7 @@ pub fn lesson(cx: ViewContext<'_>) -> Html {
     }
 }
 
-fn open(cx: ViewContext<'_>, view: &LessonView) -> Html {
+fn render_open_lesson(cx: ViewContext<'_>, view: &LessonView) -> Html {
     let press = |press| cx.on(Msg::Lesson(LessonMsg::Press(press)));
     let is_preparing = view.state == StepState::Preparing;
     let is_last = view.step + 1 == view.steps;
@@ -53,27 +53,27 @@ fn open(cx: ViewContext<'_>, view: &LessonView) -> Html {
     html! {
         <>
             <h2>{ cx.state.text(&view.lesson.title) }</h2>
-            { progress(cx, view) }
+            { render_progress(cx, view) }
             <div class="ls-body" key={view.step} data-testid="lesson-step"
                 data-step={view.step.to_string()} data-state={state_name(view.state)}
-                aria-live="polite" aria-busy={yes(is_preparing)}>
+                aria-live="polite" aria-busy={bool_attr(is_preparing)}>
                 if is_preparing {
                     // The stage does not show this step yet.
                     <p class="mut">
                         { cx.tr("lesson-preparing", [("step", (view.step + 1).into())]) }
                     </p>
                 } else {
-                    { paragraphs(cx.state.text(&view.text)) }
-                    { question(cx, view) }
+                    { render_paragraphs(cx.state.text(&view.text)) }
+                    { render_question(cx, view) }
                     if let Some(answer) = prediction {
                         <p class="ls-said">
                             <small>{ cx.t("lesson-prediction") }</small>
-                            { prose(cx.state.text(answer)) }
+                            { with_code_spans(cx.state.text(answer)) }
                         </p>
                     }
-                    { done(cx, view) }
-                    if is_last { { ending(cx, view) } }
-                    { help(cx, view) }
+                    { render_performed_actions(cx, view) }
+                    if is_last { { render_ending(cx, view) } }
+                    { render_help(cx, view) }
                 }
             </div>
             <div class="ls-foot">
@@ -83,7 +83,7 @@ fn open(cx: ViewContext<'_>, view: &LessonView) -> Html {
                     { cx.t("lesson-back") }
                 </button>
                 <span class="spacer"></span>
-                if !is_last { { next(cx, view) } }
+                if !is_last { { render_next_button(cx, view) } }
             </div>
         </>
     }
@@ -98,7 +98,7 @@ const fn state_name(state: StepState) -> &'static str {
 }
 
 /// One dot for each step. A click goes to that step.
-fn progress(cx: ViewContext<'_>, view: &LessonView) -> Html {
+fn render_progress(cx: ViewContext<'_>, view: &LessonView) -> Html {
     let dot = |step: usize| {
         let class = match step.cmp(&view.step) {
             std::cmp::Ordering::Less => "done",
@@ -120,15 +120,15 @@ fn progress(cx: ViewContext<'_>, view: &LessonView) -> Html {
     }
 }
 
-fn paragraphs(text: &str) -> Html {
+fn render_paragraphs(text: &str) -> Html {
     let all = text
         .split("\n\n")
-        .map(|text| html! { <p>{ prose(text) }</p> });
+        .map(|text| html! { <p>{ with_code_spans(text) }</p> });
     all.collect()
 }
 
 /// The answers to choose from, and the reply to the chosen one.
-fn question(cx: ViewContext<'_>, view: &LessonView) -> Html {
+fn render_question(cx: ViewContext<'_>, view: &LessonView) -> Html {
     if view.answers.is_empty() {
         return Html::default();
     }
@@ -140,7 +140,7 @@ fn question(cx: ViewContext<'_>, view: &LessonView) -> Html {
                 <input type="radio" name="lesson-answer" data-testid="lesson-answer"
                     data-answer={nth.to_string()} checked={on}
                     onchange={cx.on(Msg::Lesson(LessonMsg::Press(Press::Answer(nth))))} />
-                <span>{ prose(cx.state.text(&answer.text)) }</span>
+                <span>{ with_code_spans(cx.state.text(&answer.text)) }</span>
             </label>
         }
     };
@@ -154,7 +154,7 @@ fn question(cx: ViewContext<'_>, view: &LessonView) -> Html {
             if let Some(answer) = chosen {
                 <p role="status" data-testid="lesson-reply"
                     data-reveal={answer.text.en.clone()}>
-                    { prose(cx.state.text(&answer.reply)) }
+                    { with_code_spans(cx.state.text(&answer.reply)) }
                 </p>
             }
         </>
@@ -162,11 +162,11 @@ fn question(cx: ViewContext<'_>, view: &LessonView) -> Html {
 }
 
 /// Lists the actions that the script performed for the reader.
-fn done(cx: ViewContext<'_>, view: &LessonView) -> Html {
+fn render_performed_actions(cx: ViewContext<'_>, view: &LessonView) -> Html {
     if view.done.is_empty() {
         return Html::default();
     }
-    let action = |action| html! { <li>{ cx.say(&variants::action(action)) }</li> };
+    let action = |action| html! { <li>{ cx.format(&variants::describe_action(action)) }</li> };
     html! {
         <div class="ls-said" data-testid="lesson-did">
             <small>{ cx.t("lesson-did") }</small>
@@ -176,9 +176,9 @@ fn done(cx: ViewContext<'_>, view: &LessonView) -> Html {
 }
 
 /// Help for a reader who cannot complete a step.
-fn help(cx: ViewContext<'_>, view: &LessonView) -> Html {
+fn render_help(cx: ViewContext<'_>, view: &LessonView) -> Html {
     let StepState::Open {
-        is_done_for_you,
+        is_scripted,
         is_late,
     } = view.state
     else {
@@ -188,7 +188,7 @@ fn help(cx: ViewContext<'_>, view: &LessonView) -> Html {
     html! {
         <>
             <button type="button" class="btn primary" data-testid="lesson-do"
-                disabled={is_done_for_you} onclick={press(Press::DoIt)}>
+                disabled={is_scripted} onclick={press(Press::DoIt)}>
                 { cx.t("lesson-do") }
             </button>
             if is_late {
@@ -202,7 +202,7 @@ fn help(cx: ViewContext<'_>, view: &LessonView) -> Html {
     }
 }
 
-fn next(cx: ViewContext<'_>, view: &LessonView) -> Html {
+fn render_next_button(cx: ViewContext<'_>, view: &LessonView) -> Html {
     let (class, label) = match view.state {
         StepState::Open { .. } => ("btn", "lesson-skip"),
         StepState::Preparing | StepState::Reading => ("btn primary", "lesson-next"),
@@ -215,14 +215,14 @@ fn next(cx: ViewContext<'_>, view: &LessonView) -> Html {
 }
 
 /// The end of a lesson: further reading, an exercise, and the next lesson.
-fn ending(cx: ViewContext<'_>, view: &LessonView) -> Html {
+fn render_ending(cx: ViewContext<'_>, view: &LessonView) -> Html {
     html! {
         <div class="ls-end">
             <h3>{ cx.t("lesson-alone") }</h3>
-            { paragraphs(cx.state.text(&view.lesson.alone)) }
-            <p class="mut">{ prose(cx.state.text(&view.lesson.paper)) }</p>
+            { render_paragraphs(cx.state.text(&view.lesson.alone)) }
+            <p class="mut">{ with_code_spans(cx.state.text(&view.lesson.paper)) }</p>
             if let Some((id, title)) = cx.state.next_lesson() {
-                <a class="btn primary" data-testid="lesson-after" href={url(cx, Some(id))}>
+                <a class="btn primary" data-testid="lesson-after" href={lesson_url(cx, Some(id))}>
                     { cx.tr("lesson-after", [("title", cx.state.text(title).to_owned().into())]) }
                 </a>
             }
@@ -236,16 +236,16 @@ pub fn list(cx: ViewContext<'_>) -> Html {
     let content = match (&lessons.index, &lessons.failure) {
         (Some(index), _) => html! {
             <div class="dg-body ls-list">
-                { for index.chapters.iter().map(|one| chapter(cx, one)) }
+                { for index.chapters.iter().map(|one| render_chapter(cx, one)) }
                 <h2>{ cx.t("own-raft-title") }</h2>
                 <ul><li>
-                    <a href={format!("{}&own_raft=lesson", url(cx, None))}>
+                    <a href={format!("{}&own_raft=lesson", lesson_url(cx, None))}>
                         <b>{ cx.t("lessons-find") }<small>{ cx.t("lessons-find-more") }</small></b>
                         <span>{ cx.tr("lesson-minutes", [("minutes", 5_usize.into())]) }</span>
                     </a>
                 </li></ul>
                 <h2>{ cx.t("lessons-paths") }</h2>
-                <ul>{ for index.paths.iter().map(|one| path(cx, one)) }</ul>
+                <ul>{ for index.paths.iter().map(|one| render_path(cx, one)) }</ul>
                 { course::list(cx) }
                 <a href="?view=submissions" data-testid="submissions">
                     { cx.t("lessons-submissions") }
@@ -262,12 +262,12 @@ pub fn list(cx: ViewContext<'_>) -> Html {
     dialog::frame(cx, "lessons", cx.t("lessons-title"), content)
 }
 
-fn chapter(cx: ViewContext<'_>, chapter: &Chapter) -> Html {
+fn render_chapter(cx: ViewContext<'_>, chapter: &Chapter) -> Html {
     let entry = |lesson: &Entry| {
         let is_open = cx.state.setup.lesson.as_deref() == Some(lesson.id.as_str());
         html! {
             <li>
-                <a href={url(cx, Some(&lesson.id))}
+                <a href={lesson_url(cx, Some(&lesson.id))}
                     data-testid={format!("lesson-{}", lesson.id)}
                     aria-current={is_open.then_some("page")}>
                     <b>
@@ -289,11 +289,11 @@ fn chapter(cx: ViewContext<'_>, chapter: &Chapter) -> Html {
 }
 
 /// A path through the lessons for one kind of reader. A click opens its first lesson.
-fn path(cx: ViewContext<'_>, path: &Path) -> Html {
+fn render_path(cx: ViewContext<'_>, path: &Path) -> Html {
     let first = path.lessons.first();
     html! {
         <li>
-            <a href={url(cx, first.map(String::as_str))}>
+            <a href={lesson_url(cx, first.map(String::as_str))}>
                 <b>{ cx.state.text(&path.who) }</b>
                 <span>{ cx.tr("lessons-count", [("count", path.lessons.len().into())]) }</span>
             </a>
@@ -301,6 +301,6 @@ fn path(cx: ViewContext<'_>, path: &Path) -> Html {
     }
 }
 
-fn url(cx: ViewContext<'_>, lesson: Option<&str>) -> String {
+fn lesson_url(cx: ViewContext<'_>, lesson: Option<&str>) -> String {
     cx.state.setup.lesson_url(lesson)
 }

@@ -9,7 +9,7 @@ use crate::{
     view::{
         button::{button, icon_button},
         command_buttons,
-        context::{ViewContext, yes},
+        context::{ViewContext, bool_attr},
         dock::{client, feed, lanes, log, operations},
         icons::icon,
         inspector, lesson,
@@ -26,7 +26,7 @@ pub fn mobile(cx: ViewContext<'_>) -> Html {
             <header class="mo-top">
                 { topbar::cluster_button(cx) }
                 <span class="spacer"></span>
-                { topbar::live(cx) }
+                { topbar::status_pill(cx) }
                 { icon_button(cx, "ib", "search-open", "search", cx.t("search-title"),
                     Msg::Open(Overlay::Search)) }
             </header>
@@ -35,24 +35,24 @@ pub fn mobile(cx: ViewContext<'_>) -> Html {
             if cx.state.shows_details() { { ruler::ruler(cx) } }
             { stage::stage(cx) }
             <section class="mo-dock" aria-label={cx.t("panels-label")}>
-                { panels(cx, card.is_none()) }
+                { render_tabs(cx, card.is_none()) }
                 <div class="mo-panel">
-                    if cx.state.lessons.has_news { { news(cx) } }
-                    { card.unwrap_or_else(|| panel(cx)) }
+                    if cx.state.lessons.has_unseen_step { { render_step_done_prompt(cx) } }
+                    { card.unwrap_or_else(|| render_panel(cx)) }
                 </div>
             </section>
-            { bar(cx) }
+            { render_bottom_bar(cx) }
         </div>
     }
 }
 
 /// The tabs. None of them is selected while a verdict covers the panels.
-fn panels(cx: ViewContext<'_>, shown: bool) -> Html {
-    let tab = |panel: Panel, id: &'static str, words: String| {
+fn render_tabs(cx: ViewContext<'_>, shown: bool) -> Html {
+    let tab = |panel: Panel, id: &'static str, text: String| {
         let on = shown && cx.state.dock.panel == panel;
         html! {
-            <button type="button" role="tab" data-testid={id} aria-selected={yes(on)}
-                onclick={cx.on(DockMsg::Panel(panel))}>{ words }</button>
+            <button type="button" role="tab" data-testid={id} aria-selected={bool_attr(on)}
+                onclick={cx.on(DockMsg::Panel(panel))}>{ text }</button>
         }
     };
     let side = match cx.state.shown_test() {
@@ -74,7 +74,7 @@ fn panels(cx: ViewContext<'_>, shown: bool) -> Html {
 }
 
 /// A prompt to return to the lesson after its step was completed in another panel.
-fn news(cx: ViewContext<'_>) -> Html {
+fn render_step_done_prompt(cx: ViewContext<'_>) -> Html {
     html! {
         <p class="ls-news" role="status">
             { icon("check") }{ cx.t("lesson-done") }
@@ -84,7 +84,7 @@ fn news(cx: ViewContext<'_>) -> Html {
     }
 }
 
-fn panel(cx: ViewContext<'_>) -> Html {
+fn render_panel(cx: ViewContext<'_>) -> Html {
     match cx.state.dock.panel {
         Panel::Lesson if cx.state.has_side_panel() => lesson::lesson(cx),
         Panel::Timeline | Panel::Lesson => lanes::lanes(cx),
@@ -99,16 +99,16 @@ fn panel(cx: ViewContext<'_>) -> Html {
     }
 }
 
-fn bar(cx: ViewContext<'_>) -> Html {
+fn render_bottom_bar(cx: ViewContext<'_>) -> Html {
     let is_partitioning = cx.state.partition.tool == Tool::Partition;
     html! {
         <footer class="mo-bar">
-            if !cx.state.needs_height() { { verdict::chips(cx) } }
-            <div class="mo-line">{ topbar::clock(cx) }{ topbar::slow(cx) }</div>
+            if !cx.state.hides_verdicts() { { verdict::chips(cx) } }
+            <div class="mo-line">{ topbar::clock(cx) }{ topbar::slowdown_note(cx) }</div>
             <div class="mo-btns">
-                { command_buttons::tool(cx, commands::PARTITION.command(), is_partitioning) }
-                { topbar::step(cx) }
-                { topbar::play(cx) }
+                { command_buttons::tool_button(cx, commands::PARTITION.command(), is_partitioning) }
+                { topbar::step_button(cx) }
+                { topbar::play_button(cx) }
                 { icon_button(cx, "ib", "settings-open", "settings", cx.t("settings-title"),
                     Msg::Open(Overlay::Settings)) }
                 { topbar::speed_button(cx) }

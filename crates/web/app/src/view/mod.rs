@@ -44,11 +44,11 @@ use crate::{platform::browser, state::Phase};
 pub fn start() {
     std::panic::set_hook(Box::new(|info| {
         console_error_panic_hook::hook(info);
-        browser::mark("data-failed", "panic");
+        browser::set_root_attribute("data-failed", "panic");
     }));
     let root = browser::document()
         .get_element_by_id("app")
-        .expect("the page has an element for the app");
+        .expect("missing #app element");
     if submissions::query().is_some() {
         yew::Renderer::<submissions::SubmissionsPage>::with_root(root).render();
     } else {
@@ -97,7 +97,7 @@ pub fn page(cx: ViewContext<'_>) -> Html {
         <div data-testid="app" data-layout={layout} class="root">
             { icons::sprite() }
             { content }
-            <p class="heard" aria-live="polite">{ stage::leader(cx) }</p>
+            <p class="heard" aria-live="polite">{ stage::describe_leader(cx) }</p>
             // The user's own Raft needs no cluster.
             if !cx.state.setup.own_raft || cx.state.phase == Phase::BadUrl {
                 { overlay::blocking_screen::blocking_screen(cx) }

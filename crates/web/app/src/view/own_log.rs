@@ -12,9 +12,9 @@ use crate::{
     state::{Phase, page::Overlay},
     update::{LabMsg, Msg, OwnLogMsg, PastMsg, SearchMsg},
     view::{
-        button::{button, button_unless},
+        button::{button, button_with_disabled},
         context::ViewContext,
-        finder::prose,
+        finder::with_code_spans,
         icons::icon,
         overlay::dialog,
     },
@@ -76,8 +76,8 @@ pub fn own_log(cx: ViewContext<'_>) -> Html {
                         Msg::OwnLog(OwnLogMsg::Cancel)) }
                 </p>
             }
-            if let Some(answer) = log.answer.as_ref().filter(|answer| is_known(answer)) {
-                { report(cx, &answer.report) }
+            if let Some(answer) = log.answer.as_ref().filter(|answer| is_final(answer)) {
+                { render_report(cx, &answer.report) }
             }
         </div>
     };
@@ -85,45 +85,45 @@ pub fn own_log(cx: ViewContext<'_>) -> Html {
 }
 
 /// Whether the verdict is final. The rest of the log cannot undo a violation.
-fn is_known(answer: &Answer) -> bool {
-    answer.percent == 100 || matches!(answer.report.verdict, Verdict::Broken(_))
+fn is_final(answer: &Answer) -> bool {
+    answer.percent == 100 || matches!(answer.report.verdict, Verdict::Violation(_))
 }
 
-fn report(cx: ViewContext<'_>, report: &Report) -> Html {
+fn render_report(cx: ViewContext<'_>, report: &Report) -> Html {
     let verdict = match report.verdict {
-        Verdict::Broken(_) => "broken",
-        Verdict::Sound => "sound",
-        Verdict::Unclear => "unclear",
-        Verdict::Nothing => "nothing",
+        Verdict::Violation(_) => "broken",
+        Verdict::Clean => "sound",
+        Verdict::Inconclusive => "unclear",
+        Verdict::NoData => "nothing",
     };
     let mut facts = report.files.clone();
-    facts.extend(report.facts.iter().map(|fact| cx.words.say(fact)));
+    facts.extend(report.facts.iter().map(|fact| cx.locale.translate(fact)));
     html! {
         <article data-testid="own-log-report" data-verdict={verdict}>
-            <div role="status"><h2>{ cx.words.say(&report.headline) }</h2></div>
+            <div role="status"><h2>{ cx.locale.translate(&report.headline) }</h2></div>
             <p class="mut">{ facts.join(" · ") }</p>
             if let Some(kit) = &report.kit {
                 <p class="ol-open">
-                    { cx.words.say(kit) }
+                    { cx.locale.translate(kit) }
                     { button(cx, "btn primary", "own-log-own-raft", "play", "own-raft-title",
                         Msg::Run(commands::OWN_RAFT.command())) }
                 </p>
             }
-            if let Some(found) = &report.proof { { proof(cx, found, report) } }
-            else { <p class="ol-open">{ show_run(cx, report) }</p> }
+            if let Some(found) = &report.proof { { render_proof(cx, found, report) } }
+            else { <p class="ol-open">{ render_run_button(cx, report) }</p> }
             if let Some(reason) = &report.reason {
                 <p class="ol-open">
                     { button(cx, "btn", "own-log-finder", "warn", "own-log-finder",
                         Msg::Search(SearchMsg::Lookup(reason.clone()))) }
                 </p>
             }
-            { report.sections.iter().map(|one| section(cx, one)).collect::<Html>() }
+            { report.sections.iter().map(|one| render_section(cx, one)).collect::<Html>() }
         </article>
     }
 }
 
 /// The button that shows the run of the log on the stage; empty if it has none.
-fn show_run(cx: ViewContext<'_>, report: &Report) -> Html {
+fn render_run_button(cx: ViewContext<'_>, report: &Report) -> Html {
     let Some(run) = report.run.clone() else {
         return Html::default();
     };
@@ -135,20 +135,21 @@ fn show_run(cx: ViewContext<'_>, report: &Report) -> Html {
     }
 }
 
-fn proof(cx: ViewContext<'_>, proof: &Proof, report: &Report) -> Html {
-    let rule = verdicts::invariant(proof.invariant);
+fn render_proof(cx: ViewContext<'_>, proof: &Proof, report: &Report) -> Html {
+    let rule = verdicts::invariant_key(proof.invariant);
     let number = proof.invariant.number();
-    let cause = cx.words.say(&proof.cause);
+    let cause = cx.locale.translate(&proof.cause);
     html! {
         <section class="ol-proof" data-testid="own-log-proof" data-rule={format!("R{number}")}>
-            <h3>{ cx.words.say(&proof.what) }</h3>
+            <h3>{ cx.locale.translate(&proof.what) }</h3>
             <p>{ format!("R{number} {}", cx.t(rule)) }</p>
-            { for (1..).zip(&proof.quotes).map(quote) }
-            <p>{ prose(&cause) }</p>
+            { for (1..).zip(&proof.quotes).map(render_quote) }
+            <p>{ with_code_spans(&cause) }</p>
             <p class="ol-open">
-                { show_run(cx, report) }
+                { render_run_button(cx, report) }
                 if !proof.demos.is_empty() {
-                    { button_unless(cx, cx.state.phase != Phase::Open, "btn", "own-log-watch",
+                    { button_with_disabled(cx, cx.state.phase != Phase::Open, "btn",
+                        "own-log-watch",
                         "shieldx", "own-log-watch", Msg::OwnLog(OwnLogMsg::Watch(cause.clone()))) }
                 }
             </p>
@@ -156,7 +157,7 @@ fn proof(cx: ViewContext<'_>, proof: &Proof, report: &Report) -> Html {
     }
 }
 
-fn quote((nth, quote): (u8, &Quote)) -> Html {
+fn render_quote((nth, quote): (u8, &Quote)) -> Html {
     html! {
         <p class="ol-line">
             <span class="ol-nth">{ nth }</span>
@@ -166,11 +167,11 @@ fn quote((nth, quote): (u8, &Quote)) -> Html {
     }
 }
 
-fn section(cx: ViewContext<'_>, section: &Section) -> Html {
-    let line = |line| html! { <li>{ prose(&cx.words.say(line)) }</li> };
+fn render_section(cx: ViewContext<'_>, section: &Section) -> Html {
+    let line = |line| html! { <li>{ with_code_spans(&cx.locale.translate(line)) }</li> };
     html! {
         <section>
-            <h3>{ cx.words.say(&section.title) }</h3>
+            <h3>{ cx.locale.translate(&section.title) }</h3>
             <ul>{ for section.lines.iter().map(line) }</ul>
         </section>
     }

@@ -14,36 +14,36 @@ use crate::{
         small_sort,
     },
     view::{
-        context::{ViewContext, yes},
+        context::{ViewContext, bool_attr},
         dock::{lanes, log},
         lecture, ruler, run_heading, stage, why,
     },
 };
 
 /// How many entries of each log fit beside the timeline.
-const COLUMNS: u64 = 8;
+const LOG_COLUMNS: u64 = 8;
 
 /// Renders the presenter view.
 pub fn presenter(cx: ViewContext<'_>) -> Html {
     html! {
         <div class="app presents" data-testid="presenter"
-            aria-busy={yes(cx.state.is_opening_run())}>
+            aria-busy={bool_attr(cx.state.is_opening_run())}>
             { lecture::chapters(cx) }
             <header class="pr-head">
-                <p data-testid="headline" role="status">{ said(cx) }</p>
+                <p data-testid="headline" role="status">{ render_headline(cx) }</p>
                 <span class="clock"><b id="clock"></b><span>{ "s" }</span></span>
             </header>
             { ruler::regions(cx) }
             { stage::stage(cx) }
-            if cx.state.is_about_logs() {
+            if cx.state.is_log_scene() {
                 <section id="dock" class="pr-dock is-log" aria-label={cx.t("dock-label")}>
-                    <header>{ log::head(cx, COLUMNS) }</header>
-                    { log::matrix(cx, COLUMNS) }
+                    <header>{ log::header(cx, LOG_COLUMNS) }</header>
+                    { log::matrix(cx, LOG_COLUMNS) }
                 </section>
             } else {
                 <section id="dock" class="pr-dock" aria-label={cx.t("dock-label")}>
                     { lanes::lanes(cx) }
-                    { log::matrix(cx, COLUMNS) }
+                    { log::matrix(cx, LOG_COLUMNS) }
                 </section>
             }
         </div>
@@ -51,33 +51,33 @@ pub fn presenter(cx: ViewContext<'_>) -> Html {
 }
 
 /// The headline: a *Why?* answer, the scene's main point, or else the latest event.
-fn said(cx: ViewContext<'_>) -> Html {
+fn render_headline(cx: ViewContext<'_>) -> Html {
     if let Some(answer) = why::conclusion(cx) {
         return answer.into();
     }
     let is_point = cx.state.is_scene_point();
     let Some(text) = run_heading::scene_text(cx).filter(|_| is_point) else {
-        return headline(cx).into();
+        return latest_event_text(cx).into();
     };
     let point = text.split_inclusive(['.', '。']).next().unwrap_or_default();
     let more = text[point.len()..].trim().to_owned();
     html! { <>{ point.to_owned() }<small>{ more }</small></> }
 }
 
-fn headline(cx: ViewContext<'_>) -> String {
+fn latest_event_text(cx: ViewContext<'_>) -> String {
     let (Some(frame), Some(line)) = (&cx.state.frame, cx.state.headline()) else {
-        return stage::leader(cx);
+        return stage::describe_leader(cx);
     };
     let done = |sentence: &Message| {
-        let what = cx.say(sentence);
+        let what = cx.format(sentence);
         cx.tr(
             "present-action",
             [("who", cx.actor().into()), ("what", what.into())],
         )
     };
     match &line.what {
-        What::Action(action) => done(&variants::action(action)),
-        What::Ways { shut, opened } => done(&variants::ways(shut, opened)),
+        What::Action(action) => done(&variants::describe_action(action)),
+        What::Links { blocked, unblocked } => done(&variants::describe_links(blocked, unblocked)),
         What::Fact(fact) => {
             let store = fact.store.to_string();
             if let FactBody::Raft(RaftFact::RoleChanged {
@@ -85,7 +85,7 @@ fn headline(cx: ViewContext<'_>) -> String {
                 term,
                 ..
             }) = &fact.fact.body
-                && let Some(voters) = voters(cx, frame, &store, *term)
+                && let Some(voters) = format_voters(cx, frame, &store, *term)
             {
                 return cx.tr(
                     "present-leads",
@@ -96,7 +96,7 @@ fn headline(cx: ViewContext<'_>) -> String {
                     ],
                 );
             }
-            let what = cx.say(&facts::sentence(fact, frame, &cx.state.feed.peers));
+            let what = cx.format(&facts::describe(fact, frame, &cx.state.feed.peers));
             cx.tr(
                 "present-store",
                 [("store", store.into()), ("what", what.into())],
@@ -107,7 +107,7 @@ fn headline(cx: ViewContext<'_>) -> String {
 }
 
 /// The other stores that voted for a leader, as a list in a sentence.
-fn voters(cx: ViewContext<'_>, frame: &Frame, leader: &str, term: Term) -> Option<String> {
+fn format_voters(cx: ViewContext<'_>, frame: &Frame, leader: &str, term: Term) -> Option<String> {
     let vote = |line: &Line| {
         let What::Fact(fact) = &line.what else {
             return None;

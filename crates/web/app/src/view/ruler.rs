@@ -1,7 +1,7 @@
 //! The key space: every region in key order, and the scheduler.
 
 use types::{
-    frame::{Frame, Life, RegionFrame, StoreFrame},
+    frame::{Frame, ProcessStatus, RegionFrame, StoreFrame},
     id::{RegionId, StoreId},
     raft::Role,
     store::Region,
@@ -11,7 +11,7 @@ use yew::prelude::*;
 use crate::{
     commands,
     i18n::{
-        format::{self, clip, shown, size},
+        format::{self, clip, display_bytes, format_size},
         variants,
     },
     state::{
@@ -23,7 +23,7 @@ use crate::{
     update::{Msg, RegionMsg},
     view::{
         command_buttons,
-        context::{ViewContext, yes},
+        context::{ViewContext, bool_attr},
         icons::{icon, role_icon},
         overlay::{menu, region},
     },
@@ -31,16 +31,16 @@ use crate::{
 
 /// The key range of a region.
 #[must_use]
-pub fn range(cx: ViewContext<'_>, region: &Region) -> String {
+pub fn format_key_range(cx: ViewContext<'_>, region: &Region) -> String {
     if region.start.is_empty() && region.end.is_empty() {
         return cx.t("region-all-keys");
     }
-    let (start, end) = ends(region);
+    let (start, end) = clipped_bounds(region);
     format!("[{start}, {end})")
 }
 
-fn ends(region: &Region) -> (String, String) {
-    let (start, end) = format::ends(&region.start, &region.end);
+fn clipped_bounds(region: &Region) -> (String, String) {
+    let (start, end) = format::display_bounds(&region.start, &region.end);
     (clip(&start, 16), clip(&end, 16))
 }
 
@@ -51,9 +51,9 @@ pub fn ruler(cx: ViewContext<'_>) -> Html {
     };
     html! {
         <section class="ruler" data-testid="ruler" aria-label={cx.t("ruler-title")}>
-            { head(cx, frame) }
-            { track(cx, frame) }
-            { scheduler(cx) }
+            { render_header(cx, frame) }
+            { render_track(cx, frame) }
+            { render_scheduler(cx) }
         </section>
     }
 }
@@ -64,17 +64,17 @@ pub fn regions(cx: ViewContext<'_>) -> Html {
     let Some(frame) = frame.filter(|frame| frame.regions.len() > 1) else {
         return Html::default();
     };
-    html! { <section class="ruler" data-testid="ruler">{ track(cx, frame) }</section> }
+    html! { <section class="ruler" data-testid="ruler">{ render_track(cx, frame) }</section> }
 }
 
-fn head(cx: ViewContext<'_>, frame: &Frame) -> Html {
+fn render_header(cx: ViewContext<'_>, frame: &Frame) -> Html {
     let open = cx.state.overlay == Some(Overlay::RegionMenu);
     let count = frame.regions.len();
     let limit = frame.settings.region_max_bytes;
     html! {
         <div class="ru-head anchor">
             <button type="button" class="ru-menu" data-testid="region-menu"
-                aria-haspopup="dialog" aria-expanded={yes(open)}
+                aria-haspopup="dialog" aria-expanded={bool_attr(open)}
                 title={format!("{} (G)", cx.t("ruler-menu"))}
                 onclick={cx.on(Msg::Open(Overlay::RegionMenu))}>
                 <b class="ru-title">{ cx.t("ruler-title") }</b>
@@ -86,7 +86,7 @@ fn head(cx: ViewContext<'_>, frame: &Frame) -> Html {
             <span class="ru-count">
                 { cx.tr("ruler-count", [("count", count.into())]) }
                 if limit > 0 {
-                    { ", " }{ cx.tr("ruler-limit", [("size", size(limit).into())]) }
+                    { ", " }{ cx.tr("ruler-limit", [("size", format_size(limit).into())]) }
                 }
             </span>
             if open { { region::menu(cx) } }
@@ -94,17 +94,17 @@ fn head(cx: ViewContext<'_>, frame: &Frame) -> Html {
     }
 }
 
-fn track(cx: ViewContext<'_>, frame: &Frame) -> Html {
+fn render_track(cx: ViewContext<'_>, frame: &Frame) -> Html {
     let send = cx.send.clone();
     let walk = Callback::from(move |event: KeyboardEvent| {
-        let behind = match event.key().as_str() {
+        let is_next = match event.key().as_str() {
             _ if event.alt_key() => return,
             "ArrowRight" | "ArrowDown" => true,
             "ArrowLeft" | "ArrowUp" => false,
             _ => return,
         };
         event.prevent_default();
-        send.emit(Msg::Region(RegionMsg::ShowBeside { next: behind }));
+        send.emit(Msg::Region(RegionMsg::ShowAdjacent { next: is_next }));
     });
     let tight = (frame.regions.len() > 12).then_some("is-tight");
     html! {
@@ -112,7 +112,7 @@ fn track(cx: ViewContext<'_>, frame: &Frame) -> Html {
             data-testid="region-list"
             aria-label={cx.t("ruler-label")} aria-orientation="horizontal"
             aria-activedescendant={dom_id(frame.region.id)} onkeydown={walk}>
-            { for frame.regions.iter().map(|one| segment(cx, frame, one)) }
+            { for frame.regions.iter().map(|item| render_segment(cx, frame, item)) }
         </div>
     }
 }
@@ -121,11 +121,11 @@ fn dom_id(region: RegionId) -> String {
     format!("region-{}", region.get())
 }
 
-fn segment(cx: ViewContext<'_>, frame: &Frame, one: &RegionFrame) -> Html {
-    let region = &one.region;
+fn render_segment(cx: ViewContext<'_>, frame: &Frame, item: &RegionFrame) -> Html {
+    let region = &item.region;
     let selected = region.id == frame.region.id;
-    let leader = one.leader.filter(|leader| leads_still(cx, *leader));
-    let (start, end) = ends(region);
+    let leader = item.leader.filter(|leader| is_leader_alive(cx, *leader));
+    let (start, end) = clipped_bounds(region);
     let led = leader.map_or_else(|| cx.t("nobody"), |leader| leader.to_string());
     let name = cx.tr(
         "ruler-region",
@@ -137,17 +137,17 @@ fn segment(cx: ViewContext<'_>, frame: &Frame, one: &RegionFrame) -> Html {
             ("epoch", region.epoch.to_string().into()),
         ],
     );
-    let colour = cx.state.region_class(region.id);
-    let learners = one.learners.iter().filter_map(|peer| region.peer(*peer));
+    let color = cx.state.region_class(region.id);
+    let learners = item.learners.iter().filter_map(|peer| region.peer(*peer));
     let learners: Vec<String> = learners.map(|peer| peer.store.to_string()).collect();
     html! {
-        <div class={classes!("ru-seg", colour, selected.then_some("is-sel"))}
-            style={format!("flex-grow:{}", decimals(width(frame, one), 2))}
+        <div class={classes!("ru-seg", color, selected.then_some("is-sel"))}
+            style={format!("flex-grow:{}", decimals(relative_width(frame, item), 2))}
             key={region.id.get()} id={dom_id(region.id)} role="option" data-testid="region"
-            aria-selected={yes(selected)} title={name.clone()}
-            data-region={region.id.get().to_string()} data-start={shown(&region.start)}
-            data-end={shown(&region.end)} data-epoch={region.epoch.to_string()}
-            data-size={one.size.map(|size| size.to_string())}
+            aria-selected={bool_attr(selected)} title={name.clone()}
+            data-region={region.id.get().to_string()} data-start={display_bytes(&region.start)}
+            data-end={display_bytes(&region.end)} data-epoch={region.epoch.to_string()}
+            data-size={item.size.map(|size| size.to_string())}
             data-learners={learners.join(" ")}
             data-leader={leader.map(|leader| leader.get().to_string()).unwrap_or_default()}
             onclick={cx.on(RegionMsg::Show(region.id))}>
@@ -155,7 +155,7 @@ fn segment(cx: ViewContext<'_>, frame: &Frame, one: &RegionFrame) -> Html {
             <div class="ru-in" aria-hidden="true">
                 <div class="ru-l1">
                     <b>{ region.id.to_string() }</b>
-                    <span class="ru-range">{ range(cx, region) }</span>
+                    <span class="ru-range">{ format_key_range(cx, region) }</span>
                 </div>
                 <div class="ru-l2">
                     if let Some(leader) = leader {
@@ -165,8 +165,8 @@ fn segment(cx: ViewContext<'_>, frame: &Frame, one: &RegionFrame) -> Html {
                     } else {
                         <span class="ru-none">{ cx.t("ruler-no-leader") }</span>
                     }
-                    if let Some(bytes) = one.size {
-                        <span class="ru-size">{ size(bytes) }</span>
+                    if let Some(bytes) = item.size {
+                        <span class="ru-size">{ format_size(bytes) }</span>
                     }
                     if !learners.is_empty() {
                         <span class="ru-learn" title={cx.t("role-learner")}>
@@ -176,7 +176,7 @@ fn segment(cx: ViewContext<'_>, frame: &Frame, one: &RegionFrame) -> Html {
                     <span class="ru-ep">{ region.epoch.to_string() }</span>
                 </div>
             </div>
-            { bar(frame, one) }
+            { render_size_bar(frame, item) }
             if !region.start.is_empty() {
                 <span class="ru-key" aria-hidden="true">{ start }</span>
             }
@@ -185,16 +185,16 @@ fn segment(cx: ViewContext<'_>, frame: &Frame, one: &RegionFrame) -> Html {
 }
 
 /// The relative width of a region: its share of all bytes, plus a minimum for small regions.
-fn width(frame: &Frame, one: &RegionFrame) -> f64 {
-    let all: u64 = frame.regions.iter().filter_map(|one| one.size).sum();
-    let share = one.size.unwrap_or(0) as f64 / all.max(1) as f64;
+fn relative_width(frame: &Frame, item: &RegionFrame) -> f64 {
+    let all: u64 = frame.regions.iter().filter_map(|item| item.size).sum();
+    let share = item.size.unwrap_or(0) as f64 / all.max(1) as f64;
     1.0 + share * frame.regions.len() as f64
 }
 
 /// How full a region is, relative to the size at which it splits.
-fn bar(frame: &Frame, one: &RegionFrame) -> Html {
+fn render_size_bar(frame: &Frame, item: &RegionFrame) -> Html {
     let limit = frame.settings.region_max_bytes;
-    let Some(bytes) = one.size.filter(|_| limit > 0) else {
+    let Some(bytes) = item.size.filter(|_| limit > 0) else {
         return Html::default();
     };
     let share = (bytes as f64 / limit as f64).min(1.0) * 100.0;
@@ -202,13 +202,13 @@ fn bar(frame: &Frame, one: &RegionFrame) -> Html {
 }
 
 /// Whether the region's last known leader still runs.
-pub(super) fn leads_still(cx: ViewContext<'_>, leader: StoreId) -> bool {
+pub(super) fn is_leader_alive(cx: ViewContext<'_>, leader: StoreId) -> bool {
     let store = cx.state.store(leader);
     store.is_some_and(|store| is_alive(&store.life))
 }
 
 /// The scheduler and its state.
-fn scheduler(cx: ViewContext<'_>) -> Html {
+fn render_scheduler(cx: ViewContext<'_>) -> Html {
     let Some(life) = cx.state.scheduler() else {
         return html! {
             <div class="ru-sched is-none" data-testid="scheduler" data-life="none">
@@ -217,7 +217,7 @@ fn scheduler(cx: ViewContext<'_>) -> Html {
             </div>
         };
     };
-    let dead = matches!(life, Life::Crashed | Life::Stopped(_));
+    let dead = matches!(life, ProcessStatus::Crashed | ProcessStatus::Stopped(_));
     let open = cx.state.overlay == Some(Overlay::SchedulerMenu);
     let settings = cx.state.settings();
     let balances = settings.balance_region || settings.balance_leader;
@@ -226,10 +226,10 @@ fn scheduler(cx: ViewContext<'_>) -> Html {
         <div class={classes!(
                 "ru-sched", "anchor", dead.then_some("is-dead"), cut.then_some("is-cut")
             )}
-            data-testid="scheduler" data-life={variants::process_state(life)}
-            data-balance={yes(balances)} data-cut={yes(cut)}>
+            data-testid="scheduler" data-life={variants::process_state_name(life)}
+            data-balance={bool_attr(balances)} data-cut={bool_attr(cut)}>
             <button type="button" class="ru-sname" data-testid="scheduler-menu"
-                aria-haspopup="dialog" aria-expanded={yes(open)}
+                aria-haspopup="dialog" aria-expanded={bool_attr(open)}
                 title={cx.t("scheduler-menu")}
                 onclick={cx.on(Msg::Open(Overlay::SchedulerMenu))}>
                 <b>{ cx.t("scheduler-title") }{ icon("chevron") }</b>
@@ -241,16 +241,16 @@ fn scheduler(cx: ViewContext<'_>) -> Html {
                     }) }
                 </span>
             </button>
-            { command_buttons::tool(cx, commands::BALANCE.command(), balances && !dead) }
-            { command_buttons::tool(cx, commands::CUT_SCHEDULER.command(), cut) }
-            { command_buttons::tool(cx, commands::SCHEDULER_POWER.command(), false) }
+            { command_buttons::tool_button(cx, commands::BALANCE.command(), balances && !dead) }
+            { command_buttons::tool_button(cx, commands::CUT_SCHEDULER.command(), cut) }
+            { command_buttons::tool_button(cx, commands::SCHEDULER_POWER.command(), false) }
             if open { { menu::scheduler(cx) } }
         </div>
     }
 }
 
 /// Maximum number of bars below a store card on a crowded stage.
-const BARS: usize = 16;
+const MAX_BARS: usize = 16;
 
 /// The regions that have a peer on a store, as chips; none if there is only one region. On a
 /// crowded stage they are bars, which are higher if the store leads the region.
@@ -280,11 +280,11 @@ pub fn chips(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
             </span>
         }
     };
-    let fit = fitting(
+    let fit = count_fitting_chips(
         here.iter()
             .map(|(id, leads)| (id.to_string().len() - 1, *leads)),
     );
-    let shown = if is_crowded { BARS } else { fit };
+    let shown = if is_crowded { MAX_BARS } else { fit };
     html! {
         <span class="chips" aria-hidden="true">
             { for here.iter().take(shown).map(chip) }
@@ -297,14 +297,17 @@ pub fn chips(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
 
 /// How many chips fit below a store card. Each chip is given as its number of digits and whether
 /// its store leads.
-fn fitting(chips: impl Iterator<Item = (usize, bool)>) -> usize {
+fn count_fitting_chips(chips: impl Iterator<Item = (usize, bool)>) -> usize {
     /// The width of a store card without the counter for hidden chips, in pixels.
-    const ROOM: usize = 156;
+    const AVAILABLE_WIDTH: usize = 156;
     let wide = |used: &mut usize, (digits, leads): (usize, bool)| {
         *used += 15 + 7 * digits + if leads { 10 } else { 0 };
         Some(*used)
     };
-    chips.scan(0, wide).take_while(|used| *used <= ROOM).count()
+    chips
+        .scan(0, wide)
+        .take_while(|used| *used <= AVAILABLE_WIDTH)
+        .count()
 }
 
 #[cfg(test)]
@@ -313,9 +316,9 @@ mod tests {
 
     #[test]
     fn fewer_wide_chips_fit() {
-        let count = |chip| fitting(std::iter::repeat_n(chip, 30));
+        let count = |chip| count_fitting_chips(std::iter::repeat_n(chip, 30));
         assert_eq!((count((1, false)), count((2, false))), (7, 5));
         assert_eq!((count((2, true)), count((4, true))), (4, 2));
-        assert_eq!(fitting(std::iter::once((2, true))), 1);
+        assert_eq!(count_fitting_chips(std::iter::once((2, true))), 1);
     }
 }

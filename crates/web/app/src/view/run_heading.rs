@@ -5,10 +5,10 @@ use types::id::StoreId;
 use yew::prelude::*;
 
 use super::{
-    button::{button, button_unless},
-    context::{ViewContext, yes},
+    button::{button, button_with_disabled},
+    context::{ViewContext, bool_attr},
     course,
-    finder::{self, prose},
+    finder::{self, with_code_spans},
     lecture,
 };
 use crate::{
@@ -42,8 +42,8 @@ pub fn heading(cx: ViewContext<'_>) -> Html {
                 { lecture::chapters(cx) }
             </section>
         },
-        (None, Some(bug)) if bug.guesses.is_empty() => shown_bug(cx, bug),
-        (None, Some(bug)) => guesses(cx, bug),
+        (None, Some(bug)) if bug.guesses.is_empty() => render_bug_heading(cx, bug),
+        (None, Some(bug)) => render_quiz(cx, bug),
         (None, None) => course::caption(cx).unwrap_or_default(),
     }
 }
@@ -70,20 +70,20 @@ pub fn scene_text(cx: ViewContext<'_>) -> Option<String> {
 }
 
 /// The heading of a run with an injected bug, with a button to toggle the bug.
-fn shown_bug(cx: ViewContext<'_>, bug: &ShownBug) -> Html {
+fn render_bug_heading(cx: ViewContext<'_>, bug: &ShownBug) -> Html {
     let (text, other) = match bug.has_bug {
         true => (
-            html! { <>{ look_at(cx, bug) }{ " " }{ prose(&bug.effect) }</> },
+            html! { <>{ store_hint(cx, bug) }{ " " }{ with_code_spans(&bug.effect) }</> },
             "shown-bug-off",
         ),
         false => (cx.t("shown-bug-is-off").into(), "shown-bug-on"),
     };
     html! {
-        <section class="guide is-run" data-testid="shown-bug" data-has-bug={yes(bug.has_bug)}
+        <section class="guide is-run" data-testid="shown-bug" data-has-bug={bool_attr(bug.has_bug)}
             data-seed={bug.demo.seed.to_string()} aria-label={cx.t("run-label")}>
             <p>
                 if bug.is_guessed { <b role="status">{ cx.t("guess-right") }</b> }
-                <b>{ prose(&bug.title) }</b><span>{ text }</span>
+                <b>{ with_code_spans(&bug.title) }</b><span>{ text }</span>
             </p>
             <div class="gd-act">
                 { back_to_causes(cx) }
@@ -92,8 +92,8 @@ fn shown_bug(cx: ViewContext<'_>, bug: &ShownBug) -> Html {
                     { button(cx, "btn sm", "bug-compare", "", "compare-open", PastMsg::Compare) }
                 }
                 if bug.has_bug && cx.state.violation.is_some() {
-                    { button_unless(cx, cx.state.is_searching_schedule(), "btn sm", "bug-schedule",
-                        "", "shown-bug-schedule", PastMsg::OtherSchedule) }
+                    { button_with_disabled(cx, cx.state.is_searching_schedule(), "btn sm",
+                        "bug-schedule", "", "shown-bug-schedule", PastMsg::OtherSchedule) }
                 }
             </div>
         </section>
@@ -101,20 +101,20 @@ fn shown_bug(cx: ViewContext<'_>, bug: &ShownBug) -> Html {
 }
 
 /// Names the store that shows the effect.
-fn look_at(cx: ViewContext<'_>, bug: &ShownBug) -> String {
+fn store_hint(cx: ViewContext<'_>, bug: &ShownBug) -> String {
     let store = cx.state.store_to_look_at(bug);
     let say = |store: StoreId| cx.tr("shown-bug-look", [("store", store.to_string().into())]);
     store.map(say).unwrap_or_default()
 }
 
 /// The quiz about which bug the run has. A wrong guess shows that bug's effect.
-fn guesses(cx: ViewContext<'_>, bug: &ShownBug) -> Html {
+fn render_quiz(cx: ViewContext<'_>, bug: &ShownBug) -> Html {
     let guess = |(nth, guess): (usize, &Guess)| {
         html! {
             <li>
                 <button type="button" class="btn sm" data-testid="bug-guess"
-                    data-right={yes(guess.title == bug.title)} disabled={guess.is_wrong}
-                    onclick={cx.on(PastMsg::Guess(nth))}>{ prose(&guess.title) }</button>
+                    data-right={bool_attr(guess.title == bug.title)} disabled={guess.is_wrong}
+                    onclick={cx.on(PastMsg::Guess(nth))}>{ with_code_spans(&guess.title) }</button>
                 if guess.is_wrong {
                     <span role="status">
                         { cx.tr("guess-wrong", [("effect", guess.effect.clone().into())]) }
@@ -135,11 +135,11 @@ fn guesses(cx: ViewContext<'_>, bug: &ShownBug) -> Html {
 /// A button back to the dialog that opened the shown run.
 pub fn back_to_causes(cx: ViewContext<'_>) -> Html {
     let from = cx.state.opened_from.as_ref();
-    from.map_or_else(Html::default, |from| back(cx, from))
+    from.map_or_else(Html::default, |from| back_button(cx, from))
 }
 
 /// A button back to the symptom finder or the log dialog, which keep their content.
-pub fn back(cx: ViewContext<'_>, to: &Overlay) -> Html {
+pub fn back_button(cx: ViewContext<'_>, to: &Overlay) -> Html {
     let key = match to {
         Overlay::OwnLog => "own-log-back",
         _ => "guess-back",

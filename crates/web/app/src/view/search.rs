@@ -10,21 +10,21 @@ use yew::prelude::*;
 use crate::{
     commands::Command,
     platform::browser,
-    state::{page::Overlay, search::fit, small_sort},
+    state::{page::Overlay, search::match_score, small_sort},
     update::{LessonMsg, Msg, PastMsg, PlayTest, SearchMsg},
     view::{
-        context::{ViewContext, yes},
+        context::{ViewContext, bool_attr},
         icons::icon,
     },
 };
 
 /// Maximum numbers of commands, lessons, course tests and symptoms listed.
-const COMMANDS: usize = 7;
-const LESSONS: usize = 4;
-const TESTS: usize = 6;
-const SYMPTOMS: usize = 4;
+const MAX_COMMANDS: usize = 7;
+const MAX_LESSONS: usize = 4;
+const MAX_TESTS: usize = 6;
+const MAX_SYMPTOMS: usize = 4;
 /// The ids of the commands that are listed before the user types anything.
-const FIRST: [&str; 7] = [
+const DEFAULT_COMMANDS: [&str; 7] = [
     "crash",
     "isolate",
     "partition",
@@ -37,8 +37,8 @@ const FIRST: [&str; 7] = [
 /// One result.
 struct Hit {
     id: String,
-    sign: &'static str,
-    words: String,
+    icon_name: &'static str,
+    text: String,
     /// A note about the result, or why it is disabled.
     more: String,
     key: &'static str,
@@ -58,11 +58,11 @@ pub fn open_button(cx: ViewContext<'_>) -> Html {
 
 /// Renders the search dialog.
 pub fn search(cx: ViewContext<'_>) -> Html {
-    let (commands, lessons, symptoms) = (commands(cx), lessons(cx), symptoms(cx));
+    let (commands, lessons, symptoms) = (command_hits(cx), lesson_hits(cx), symptom_hits(cx));
     let (scenes, tests) = match cx.state.setup.embed {
         // These would open another run, which an embed cannot do.
         true => Default::default(),
-        false => (scenes(cx), tests(cx)),
+        false => (scene_hits(cx), test_hits(cx)),
     };
     let before_lessons = commands.len() + scenes.len();
     let before_tests = before_lessons + lessons.len();
@@ -92,16 +92,16 @@ pub fn search(cx: ViewContext<'_>) -> Html {
                     aria-activedescendant={(count > 0).then(|| format!("hit-{at}"))}
                     aria-label={cx.t("search-hint")} placeholder={cx.t("search-hint")}
                     value={cx.state.forms.search.text.clone()}
-                    oninput={cx.typed(SearchMsg::Type)}
-                    onkeydown={keys(cx, at, count, chosen)} onpaste={paste(cx)} />
+                    oninput={cx.on_input(SearchMsg::Type)}
+                    onkeydown={on_keydown(cx, at, count, chosen)} onpaste={on_paste(cx)} />
                 <kbd>{ "Esc" }</kbd>
             </div>
             <div class="ck-list" id="search-list" role="listbox" aria-label={cx.t("search-title")}>
-                { group(cx, cx.t("search-commands"), &commands, 0, at) }
-                { group(cx, cx.t("scenes-title"), &scenes, commands.len(), at) }
-                { group(cx, cx.t("lessons-title"), &lessons, before_lessons, at) }
-                { group(cx, cx.t("course-title"), &tests, before_tests, at) }
-                { group(cx, cx.t("finder-title"), &symptoms, before, at) }
+                { render_group(cx, cx.t("search-commands"), &commands, 0, at) }
+                { render_group(cx, cx.t("scenes-title"), &scenes, commands.len(), at) }
+                { render_group(cx, cx.t("lessons-title"), &lessons, before_lessons, at) }
+                { render_group(cx, cx.t("course-title"), &tests, before_tests, at) }
+                { render_group(cx, cx.t("finder-title"), &symptoms, before, at) }
             </div>
             if is_empty { <p class="ck-none" role="status">{ cx.t("search-none") }</p> }
             <div class="dg-foot">
@@ -113,26 +113,26 @@ pub fn search(cx: ViewContext<'_>) -> Html {
     }
 }
 
-fn group(cx: ViewContext<'_>, title: String, hits: &[Hit], from: usize, at: usize) -> Html {
+fn render_group(cx: ViewContext<'_>, title: String, hits: &[Hit], from: usize, at: usize) -> Html {
     if hits.is_empty() {
         return Html::default();
     }
-    let option = |(nth, one): (usize, &Hit)| {
+    let option = |(nth, hit): (usize, &Hit)| {
         let place = from + nth;
         let is_on = place == at;
-        let click = choose(cx, one.msg.clone());
+        let click = run_hit(cx, hit.msg.clone());
         html! {
-            <div id={format!("hit-{place}")} role="option" aria-selected={yes(is_on)}
-                aria-disabled={yes(one.msg.is_none())} data-testid="search-hit"
-                data-hit={one.id.clone()} class={classes!("ck-i", is_on.then_some("on"))}
+            <div id={format!("hit-{place}")} role="option" aria-selected={bool_attr(is_on)}
+                aria-disabled={bool_attr(hit.msg.is_none())} data-testid="search-hit"
+                data-hit={hit.id.clone()} class={classes!("ck-i", is_on.then_some("on"))}
                 onclick={click.reform(|_: MouseEvent| ())}>
-                { icon(one.sign) }
-                <b>{ marked(&one.words, &cx.state.forms.search.text) }</b>
-                <span>{ one.more.clone() }</span>
-                if is_on && one.msg.is_some() {
+                { icon(hit.icon_name) }
+                <b>{ highlight_match(&hit.text, &cx.state.forms.search.text) }</b>
+                <span>{ hit.more.clone() }</span>
+                if is_on && hit.msg.is_some() {
                     <kbd>{ "Enter" }</kbd>
-                } else if !one.key.is_empty() {
-                    <kbd>{ one.key }</kbd>
+                } else if !hit.key.is_empty() {
+                    <kbd>{ hit.key }</kbd>
                 }
             </div>
         }
@@ -146,24 +146,24 @@ fn group(cx: ViewContext<'_>, title: String, hits: &[Hit], from: usize, at: usiz
 }
 
 /// The best matching commands. Available ones come first, then those about the selected store.
-fn commands(cx: ViewContext<'_>) -> Vec<Hit> {
-    let typed = cx.state.forms.search.text.trim();
+fn command_hits(cx: ViewContext<'_>) -> Vec<Hit> {
+    let query = cx.state.forms.search.text.trim();
     let mut stores = cx.state.stores();
     small_sort::sort_by_key(&mut stores, |store| Some(*store) != cx.state.selected);
-    if typed.is_empty() {
+    if query.is_empty() {
         stores.truncate(1);
     }
     let hit = |command: Command| {
         let view = cx.state.command(command);
-        if view.id == "search" || typed.is_empty() && !FIRST.contains(&view.id) {
+        if view.id == "search" || query.is_empty() && !DEFAULT_COMMANDS.contains(&view.id) {
             return None;
         }
-        let words = cx.t(view.label);
+        let text = cx.t(view.label);
         let store = command.store();
         let about = store.map(|store| store.to_string()).unwrap_or_default();
         // Shortcuts act on the selected store.
         let has_key = store.is_none() || store == cx.state.selected;
-        let misses = fit(typed, &format!("{words} {about} {}", view.id))?;
+        let misses = match_score(query, &format!("{text} {about} {}", view.id))?;
         let rank = (view.availability.is_err(), misses);
         let (msg, more) = match view.availability {
             Ok(_) => (Some(Msg::Run(command)), about),
@@ -171,7 +171,7 @@ fn commands(cx: ViewContext<'_>) -> Vec<Hit> {
                 let more = format!("{about} {}", cx.t(why.key()));
                 match why.topic(store) {
                     Some(topic) => {
-                        let msg = PastMsg::WhyThis(topic).into();
+                        let msg = PastMsg::WhyTopic(topic).into();
                         (Some(msg), format!("{more}. {}", cx.t("why-ask")))
                     }
                     None => (None, more),
@@ -180,8 +180,8 @@ fn commands(cx: ViewContext<'_>) -> Vec<Hit> {
         };
         let hit = Hit {
             id: view.id.to_owned(),
-            sign: view.icon,
-            words: words.trim_end_matches('…').to_owned(),
+            icon_name: view.icon,
+            text: text.trim_end_matches('…').to_owned(),
             more,
             key: if has_key { view.shortcut } else { "" },
             msg,
@@ -193,25 +193,25 @@ fn commands(cx: ViewContext<'_>) -> Vec<Hit> {
     small_sort::sort_by_key(&mut hits, |(rank, _)| *rank);
     // The same command for other stores is listed only if the user types a number.
     let mut named = SortedSet::new();
-    let names_store = typed.contains(|sign: char| sign.is_ascii_digit());
+    let names_store = query.contains(|ch: char| ch.is_ascii_digit());
     hits.retain(|(_, hit)| named.insert(hit.id.clone()) || names_store);
     hits.into_iter()
         .map(|(_, hit)| hit)
-        .take(COMMANDS)
+        .take(MAX_COMMANDS)
         .collect()
 }
 
 /// The matching prepared runs.
-fn scenes(cx: ViewContext<'_>) -> Vec<Hit> {
-    let typed = cx.state.forms.search.text.trim();
+fn scene_hits(cx: ViewContext<'_>) -> Vec<Hit> {
+    let query = cx.state.forms.search.text.trim();
     let hit = |id: &'static str| {
-        let words = cx.t(&format!("scene-{id}"));
-        fit(typed, &words).filter(|_| !typed.is_empty())?;
+        let text = cx.t(&format!("scene-{id}"));
+        match_score(query, &text).filter(|_| !query.is_empty())?;
         let run = OtherRun::Scene(id.to_owned());
         Some(Hit {
             id: format!("scene-{id}"),
-            sign: "play",
-            words,
+            icon_name: "play",
+            text,
             more: String::new(),
             key: "",
             msg: Some(Msg::Past(PastMsg::Open(run))),
@@ -221,57 +221,57 @@ fn scenes(cx: ViewContext<'_>) -> Vec<Hit> {
 }
 
 /// The matching lessons, by their names and by what the paper calls their subject.
-fn lessons(cx: ViewContext<'_>) -> Vec<Hit> {
-    let typed = cx.state.forms.search.text.trim();
+fn lesson_hits(cx: ViewContext<'_>) -> Vec<Hit> {
+    let query = cx.state.forms.search.text.trim();
     let hit = |(nth, lesson): (usize, &Entry)| {
-        let (words, paper) = (cx.state.text(&lesson.title), cx.state.text(&lesson.paper));
-        fit(typed, &format!("{words} {paper}")).filter(|_| !typed.is_empty())?;
+        let (text, paper) = (cx.state.text(&lesson.title), cx.state.text(&lesson.paper));
+        match_score(query, &format!("{text} {paper}")).filter(|_| !query.is_empty())?;
         Some(Hit {
             id: format!("lesson-{}", lesson.id),
-            sign: "lesson",
-            words: words.to_owned(),
+            icon_name: "lesson",
+            text: text.to_owned(),
             more: paper.to_owned(),
             key: "",
             msg: Some(Msg::Lesson(LessonMsg::Open(nth))),
         })
     };
     let all = cx.state.lessons.all().enumerate();
-    all.filter_map(hit).take(LESSONS).collect()
+    all.filter_map(hit).take(MAX_LESSONS).collect()
 }
 
 /// The matching course tests.
-fn tests(cx: ViewContext<'_>) -> Vec<Hit> {
-    let typed = cx.state.forms.search.text.trim();
+fn test_hits(cx: ViewContext<'_>) -> Vec<Hit> {
+    let query = cx.state.forms.search.text.trim();
     let hit = |(nth, test): (usize, &CourseTest)| {
         let names = format!("{} {}", test.name, test.other_names.join(" "));
-        fit(typed, &names).filter(|_| !typed.is_empty())?;
+        match_score(query, &names).filter(|_| !query.is_empty())?;
         let has_bug = false;
         Some(Hit {
             id: test.name.clone(),
-            sign: "play",
-            words: test.title(),
+            icon_name: "play",
+            text: test.title(),
             more: test.course.clone(),
             key: "",
             msg: Some(Msg::CourseTest(PlayTest { nth, has_bug })),
         })
     };
     let all = cx.state.course.all.iter().enumerate();
-    all.filter_map(hit).take(TESTS).collect()
+    all.filter_map(hit).take(MAX_TESTS).collect()
 }
 
 /// The matching symptoms. If the user has to select a course first, one result that opens the
 /// finder.
-fn symptoms(cx: ViewContext<'_>) -> Vec<Hit> {
+fn symptom_hits(cx: ViewContext<'_>) -> Vec<Hit> {
     let finder = &cx.state.finder;
-    let typed = &cx.state.forms.search.text;
-    let is_current = !typed.trim().is_empty() && finder.text == *typed;
+    let query = &cx.state.forms.search.text;
+    let is_current = !query.trim().is_empty() && finder.text == *query;
     let Some(answer) = finder.answer.as_ref().filter(|_| is_current) else {
         return Vec::new();
     };
-    let hit = |id: &str, words, more: &str, msg| Hit {
+    let hit = |id: &str, text, more: &str, msg| Hit {
         id: id.to_owned(),
-        sign: "warn",
-        words,
+        icon_name: "warn",
+        text,
         more: more.to_owned(),
         key: "",
         msg: Some(Msg::Search(msg)),
@@ -279,14 +279,14 @@ fn symptoms(cx: ViewContext<'_>) -> Vec<Hit> {
     match answer.course {
         Some(course) if answer.outcome >= Outcome::Keywords => {
             let symptom = |(nth, found): (usize, &Found)| {
-                let words = found.meaning.replace('`', "");
-                hit(&found.id, words, course.name(), SearchMsg::Symptom(nth))
+                let text = found.meaning.replace('`', "");
+                hit(&found.id, text, course.name(), SearchMsg::Symptom(nth))
             };
             answer
                 .found
                 .iter()
                 .enumerate()
-                .take(SYMPTOMS)
+                .take(MAX_SYMPTOMS)
                 .map(symptom)
                 .collect()
         }
@@ -295,13 +295,13 @@ fn symptoms(cx: ViewContext<'_>) -> Vec<Hit> {
             "lookup",
             cx.t("search-lookup"),
             "",
-            SearchMsg::Lookup(typed.clone()),
+            SearchMsg::Lookup(query.clone()),
         )],
     }
 }
 
 /// Closes the search and runs the selected result.
-fn choose(cx: ViewContext<'_>, msg: Option<Msg>) -> Callback<()> {
+fn run_hit(cx: ViewContext<'_>, msg: Option<Msg>) -> Callback<()> {
     let send = cx.send.clone();
     Callback::from(move |()| {
         if let Some(msg) = &msg {
@@ -312,14 +312,14 @@ fn choose(cx: ViewContext<'_>, msg: Option<Msg>) -> Callback<()> {
 }
 
 /// The arrow keys select a result, and Enter opens it.
-fn keys(
+fn on_keydown(
     cx: ViewContext<'_>,
     at: usize,
     count: usize,
     chosen: Option<Msg>,
 ) -> Callback<KeyboardEvent> {
     let send = cx.send.clone();
-    let choose = choose(cx, chosen);
+    let choose = run_hit(cx, chosen);
     Callback::from(move |event: KeyboardEvent| {
         // While an input method composes a character, these keys belong to it.
         if event.is_composing() || count == 0 {
@@ -337,10 +337,10 @@ fn keys(
 }
 
 /// Several pasted words are an error line or other output of a test, so they go to the finder.
-fn paste(cx: ViewContext<'_>) -> Callback<Event> {
+fn on_paste(cx: ViewContext<'_>) -> Callback<Event> {
     let send = cx.send.clone();
     Callback::from(move |event: Event| {
-        let text = browser::pasted(event.unchecked_ref());
+        let text = browser::pasted_text(event.unchecked_ref());
         if text.split_whitespace().nth(1).is_some() {
             event.prevent_default();
             send.emit(Msg::Search(SearchMsg::Lookup(text)));
@@ -349,15 +349,15 @@ fn paste(cx: ViewContext<'_>) -> Callback<Event> {
 }
 
 /// The text with its first match highlighted.
-fn marked(words: &str, typed: &str) -> Html {
-    let typed = typed.trim().to_ascii_lowercase();
-    let at = words.to_ascii_lowercase().find(&typed);
-    match at.filter(|_| !typed.is_empty()) {
+fn highlight_match(text: &str, query: &str) -> Html {
+    let query = query.trim().to_ascii_lowercase();
+    let at = text.to_ascii_lowercase().find(&query);
+    match at.filter(|_| !query.is_empty()) {
         Some(at) => {
-            let (before, rest) = words.split_at(at);
-            let (fits, after) = rest.split_at(typed.len());
+            let (before, rest) = text.split_at(at);
+            let (fits, after) = rest.split_at(query.len());
             html! { <>{ before.to_owned() }<mark>{ fits.to_owned() }</mark>{ after.to_owned() }</> }
         }
-        None => html! { { words.to_owned() } },
+        None => html! { { text.to_owned() } },
     }
 }

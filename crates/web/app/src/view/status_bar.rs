@@ -5,7 +5,7 @@ use types::frame::{Frame, OperationState};
 use yew::prelude::*;
 
 use crate::{
-    i18n::{format::grouped, variants},
+    i18n::{format::group_digits, variants},
     view::{context::ViewContext, explanation, icons::icon, verdict},
 };
 
@@ -21,14 +21,14 @@ pub fn status_bar(cx: ViewContext<'_>) -> Html {
     );
     html! {
         <footer {class} aria-label={cx.t("status-label")}>
-            { operations(cx) }
-            { workload(cx, frame) }
+            { render_operations(cx) }
+            { render_workload(cx, frame) }
             <span class="st-cell" data-testid="in-flight"
                 data-value={frame.messages.len().to_string()}>
                 <b>{ frame.messages.len() }</b>{ explanation::term(cx, "status-in-flight") }
             </span>
             <span class="st-cell" data-testid="event" data-value={frame.event.to_string()}>
-                { explanation::term(cx, "status-event") }<b>{ grouped(frame.event.seq) }</b>
+                { explanation::term(cx, "status-event") }<b>{ group_digits(frame.event.seq) }</b>
                 if frame.event.segment > 1 {
                     <small>
                         { cx.tr("status-segment",
@@ -46,13 +46,13 @@ pub fn status_bar(cx: ViewContext<'_>) -> Html {
                 { explanation::term(cx, "status-hash") }
                 <b>{ format!("{:08x}", frame.run_hash >> 32) }</b>
             </span>
-            { disks(cx) }
+            { render_disks(cx) }
             { verdict::chips(cx) }
         </footer>
     }
 }
 
-fn operations(cx: ViewContext<'_>) -> Html {
+fn render_operations(cx: ViewContext<'_>) -> Html {
     let operations = cx
         .state
         .frame
@@ -60,7 +60,7 @@ fn operations(cx: ViewContext<'_>) -> Html {
         .map(|frame| frame.operations.as_slice())
         .unwrap_or_default();
     let count = |name: &str| {
-        let is = |state: &OperationState| variants::operation(state) == name;
+        let is = |state: &OperationState| variants::operation_name(state) == name;
         operations.iter().filter(|one| is(&one.state)).count()
     };
     let cell = |id: &'static str, name: &str, key: &str, always: bool| {
@@ -90,30 +90,30 @@ fn operations(cx: ViewContext<'_>) -> Html {
 }
 
 /// The operations of workloads, which the history check counts along with the user's.
-fn workload(cx: ViewContext<'_>, frame: &Frame) -> Html {
+fn render_workload(cx: ViewContext<'_>, frame: &Frame) -> Html {
     let done = frame.load.done;
     html! {
         if done > 0 || frame.load.running.is_some() {
             <span class="st-cell" data-testid="workload-done" data-value={done.to_string()}>
-                { cx.t("status-workload") }<b>{ grouped(done) }</b>{ cx.t("operation-done") }
+                { cx.t("status-workload") }<b>{ group_digits(done) }</b>{ cx.t("operation-done") }
             </span>
         }
     }
 }
 
-fn disks(cx: ViewContext<'_>) -> Html {
+fn render_disks(cx: ViewContext<'_>) -> Html {
     let Some(kind) = &cx.state.disks else {
         return Html::default();
     };
-    let (class, sign, key) = match kind {
+    let (class, icon_name, key) = match kind {
         _ if cx.state.shows_recording() => ("st-cell mut", "memory", "disks-recording"),
         DiskKind::IndexedDb => ("st-cell mut", "disk", "disks-real"),
         DiskKind::Memory { .. } => ("st-cell mut warn-t", "memory", "disks-memory"),
         DiskKind::Simulated => ("st-cell mut", "memory", "disks-simulated"),
     };
     html! {
-        <span class={class} data-testid="disks" data-value={variants::disks(kind)}>
-            { icon(sign) }{ cx.t(key) }
+        <span class={class} data-testid="disks" data-value={variants::disk_kind_name(kind)}>
+            { icon(icon_name) }{ cx.t(key) }
         </span>
     }
 }

@@ -84,13 +84,13 @@ impl Component for SubmissionsPage {
     type Properties = ();
 
     fn create(ctx: &Context<Self>) -> Self {
-        let lang = browser::first_lang(&browser::setup());
-        browser::mark("lang", lang.name());
+        let lang = browser::initial_lang(&browser::read_setup());
+        browser::set_root_attribute("lang", lang.name());
         let link = ctx.link().clone();
         let on_texts = move |text| link.send_message(Msg::Texts(text));
         browser::fetch(format!("submissions.{}.ftl", lang.name()), on_texts);
         let link = ctx.link().clone();
-        browser::listen_for_drops(Box::new(move |files| read(&link, &files, false)));
+        browser::listen_for_drops(Box::new(move |files| read_files(&link, &files, false)));
         Self {
             lang,
             texts: None,
@@ -105,16 +105,16 @@ impl Component for SubmissionsPage {
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         match msg {
-            Msg::Texts(None) => browser::mark("data-failed", "no-module"),
+            Msg::Texts(None) => browser::set_root_attribute("data-failed", "no-module"),
             Msg::Texts(Some(text)) => {
-                self.texts = Some(Locale::read(self.lang, &text));
+                self.texts = Some(Locale::parse(self.lang, &text));
                 browser::document().set_title(&self.text("title"));
                 with_element("boot", |boot| boot.remove());
             }
             Msg::Click(Click::Check) => self.check(ctx.link()),
             Msg::Click(Click::Choose) => with_element("file", |input| input.click()),
             Msg::Click(Click::Remove) => (self.file, self.focus) = (None, Some("choose")),
-            Msg::Click(Click::Copy) => copy(ctx.link().clone(), &self.report.table),
+            Msg::Click(Click::Copy) => copy_to_clipboard(ctx.link().clone(), &self.report.table),
             Msg::Click(Click::Edit(id)) => {
                 self.show_form(String::new());
                 self.focus = Some(id);
@@ -154,14 +154,16 @@ impl Component for SubmissionsPage {
                 <header class="subm-top">
                     <a href="./">{ logo() }<b>{ "Raft Playground" }</b></a>
                 </header>
-                <main class="subm-page">{ self.form(ctx.link()) }{ self.result(ctx.link()) }</main>
+                <main class="subm-page">
+                    { self.render_form(ctx.link()) }{ self.render_result(ctx.link()) }
+                </main>
             </div>
         }
     }
 
     fn rendered(&mut self, _: &Context<Self>, _: bool) {
         let id = self.focus.take();
-        if let Some(element) = id.and_then(element) {
+        if let Some(element) = id.and_then(input_by_id) {
             let _ = element.focus();
             if id == Some("table") {
                 element.select();
@@ -196,12 +198,12 @@ impl SubmissionsPage {
         };
         self.worker.insert(client).send(&Job {
             task: Task {
-                embed: value("embed"),
+                embed: input_value("embed"),
                 file: self.file.clone(),
-                goal: value("goal"),
-                allow: value("allow"),
+                goal: input_value("goal"),
+                allow: input_value("allow"),
             },
-            list: value("list"),
+            list: input_value("list"),
             lang: self.lang,
         });
     }
@@ -213,21 +215,21 @@ impl SubmissionsPage {
             _ if str::from_utf8(bytes).is_ok() => "utf-8".to_owned(),
             _ => self.text("legacy-encoding"),
         };
-        if let Some(list) = element("list") {
+        if let Some(list) = input_by_id("list") {
             let (old, new) = (list.value(), TextDecoder::new(&encoding).decode(bytes));
             let separator = if old.is_empty() { "" } else { "\n" };
             list.set_value(&format!("{}{separator}{new}", old.trim_end()));
         }
     }
 
-    fn form(&self, link: &Scope<Self>) -> Html {
+    fn render_form(&self, link: &Scope<Self>) -> Html {
         let onsubmit = link.callback(|event: SubmitEvent| {
             event.prevent_default();
             Msg::Click(Click::Check)
         });
         let scope = link.clone();
         let onchange = Callback::from(move |event: Event| {
-            read(
+            read_files(
                 &scope,
                 &browser::chosen_files(&event).unwrap_or_default(),
                 true,
@@ -250,7 +252,7 @@ impl SubmissionsPage {
                             {onchange} />
                     </div>
                     <div class="subm-file" hidden={file.is_none()}>
-                        { tag("code", "file-name", file.unwrap_or_default()) }
+                        { text_element("code", "file-name", file.unwrap_or_default()) }
                         { self.button(link, "btn sm", "remove", "x", Click::Remove) }
                     </div>
                     { self.label("p", "embed-help", "embed-help") }
@@ -270,7 +272,7 @@ impl SubmissionsPage {
         }
     }
 
-    fn result(&self, link: &Scope<Self>) -> Html {
+    fn render_result(&self, link: &Scope<Self>) -> Html {
         let report = &self.report;
         let status = match self.copied {
             Some(true) => self.text("copied"),
@@ -281,7 +283,7 @@ impl SubmissionsPage {
         let base = format!("./?{}", query().unwrap_or_default());
         let mut rows = Vec::new();
         for (index, row) in report.rows.iter().enumerate() {
-            rows.push(self.row(index, row, &base));
+            rows.push(self.render_row(index, row, &base));
         }
         html! {
             <section id="result" class="subm-result" data-testid="result"
@@ -314,7 +316,7 @@ impl SubmissionsPage {
                         { self.label("th", "", "goal") }
                         { self.label("th", "", "at") }
                         { self.label("th", "", "details") }
-                        { tag("td", "", String::new()) }
+                        { text_element("td", "", String::new()) }
                     </tr></thead>
                     <tbody id="rows">{ rows }</tbody>
                 </table>
@@ -322,8 +324,8 @@ impl SubmissionsPage {
         }
     }
 
-    fn row(&self, index: usize, row: &Row, base: &str) -> Html {
-        let (status, sign) = match row.status {
+    fn render_row(&self, index: usize, row: &Row, base: &str) -> Html {
+        let (status, icon_name) = match row.status {
             Status::Reached => ("reached", "check"),
             Status::Missed => ("missed", "x"),
             Status::Refused => ("refused", "shieldx"),
@@ -339,10 +341,10 @@ impl SubmissionsPage {
         html! {
             <tr data-testid="row" data-status={status}>
                 <th scope="row">{ name }</th>
-                <td class="subm-verdict">{ icon(sign) }{ row.verdict.clone() }</td>
-                { tag("td", "", row.at.clone() + unit) }
+                <td class="subm-verdict">{ icon(icon_name) }{ row.verdict.clone() }</td>
+                { text_element("td", "", row.at.clone() + unit) }
                 <td class="subm-details">
-                    { row.details.clone() }{ tag("b", "", row.duplicate.clone()) }
+                    { row.details.clone() }{ text_element("b", "", row.duplicate.clone()) }
                 </td>
                 <td class="subm-open">
                     if let Some(run) = &row.run {
@@ -357,11 +359,13 @@ impl SubmissionsPage {
     }
 
     fn label(&self, name: &'static str, id: &'static str, key: &str) -> Html {
-        tag(name, id, self.text(key))
+        text_element(name, id, self.text(key))
     }
 
     fn definition(&self, key: &str, value: &str) -> Html {
-        html! { <div>{ self.label("dt", "", key) }{ tag("dd", "", value.to_owned()) }</div> }
+        html! {
+            <div>{ self.label("dt", "", key) }{ text_element("dd", "", value.to_owned()) }</div>
+        }
     }
 
     /// A labeled text field. `id` is also the key of its label.
@@ -381,41 +385,43 @@ impl SubmissionsPage {
         link: &Scope<Self>,
         class: &'static str,
         id: &'static str,
-        sign: &'static str,
+        icon_name: &'static str,
         click: Click,
     ) -> Html {
         let disabled = matches!(click, Click::Copy) && self.report.table.is_empty();
         html! {
             <button type="button" {class} {id} data-testid={id} {disabled}
                 onclick={link.callback(move |_| Msg::Click(click))}>
-                { icon(sign) }{ self.text(id) }
+                { icon(icon_name) }{ self.text(id) }
             </button>
         }
     }
 }
 
 /// An element that contains only text. `id` may be empty.
-fn tag(name: &'static str, id: &'static str, text: String) -> Html {
+fn text_element(name: &'static str, id: &'static str, text: String) -> Html {
     let id = (!id.is_empty()).then_some(id);
     html! { <@{name} {id} data-testid={id}>{ text }</@> }
 }
 
 /// The cast is unchecked: callers use only members that the element has.
-fn element(id: &str) -> Option<HtmlInputElement> {
+fn input_by_id(id: &str) -> Option<HtmlInputElement> {
     let element = browser::document().get_element_by_id(id);
     element.map(JsCast::unchecked_into)
 }
 
 fn with_element(id: &str, action: fn(&HtmlInputElement)) {
-    element(id).iter().for_each(action);
+    input_by_id(id).iter().for_each(action);
 }
 
-fn value(id: &str) -> String {
-    element(id).map(|field| field.value()).unwrap_or_default()
+fn input_value(id: &str) -> String {
+    input_by_id(id)
+        .map(|field| field.value())
+        .unwrap_or_default()
 }
 
 /// Reads each file as the exercise if `is_exercise` or its name says so, and otherwise as a list.
-fn read(link: &Scope<SubmissionsPage>, files: &Array, is_exercise: bool) {
+fn read_files(link: &Scope<SubmissionsPage>, files: &Array, is_exercise: bool) {
     for file in Array::from(files).iter() {
         let (file, link): (NamedBlob, _) = (file.unchecked_into(), link.clone());
         spawn_local(async move {
@@ -433,7 +439,7 @@ fn read(link: &Scope<SubmissionsPage>, files: &Array, is_exercise: bool) {
     }
 }
 
-fn copy(link: Scope<SubmissionsPage>, table: &str) {
+fn copy_to_clipboard(link: Scope<SubmissionsPage>, table: &str) {
     let window = browser::window();
     // Only secure contexts have a clipboard.
     if !window.is_secure_context() {

@@ -5,15 +5,15 @@ use yew::prelude::*;
 
 use crate::{
     i18n::{
-        format::{factor, measured},
+        format::{format_measured_speed, format_speed},
         variants,
     },
     state::{Phase, appearance::Theme, page::Overlay, setup::DEFAULT_CLUSTER, small_sort},
     update::{Msg, PageMsg, PastMsg, TimeMsg},
     view::{
-        button::{button_unless, icon_button},
+        button::{button_with_disabled, icon_button},
         choices::{Choice, choices},
-        context::{ViewContext, yes},
+        context::{ViewContext, bool_attr},
         icons::{icon, logo},
         overlay::{menu, until},
         search,
@@ -22,7 +22,7 @@ use crate::{
 
 /// The speeds that have a button, in thousandths of real time. Shortcuts and the search offer the
 /// others.
-const OFFERED: [u32; 4] = [100, 500, 1_000, 4_000];
+const SPEEDS: [u32; 4] = [100, 500, 1_000, 4_000];
 
 /// Renders the top bar.
 pub fn topbar(cx: ViewContext<'_>) -> Html {
@@ -30,18 +30,18 @@ pub fn topbar(cx: ViewContext<'_>) -> Html {
         <header class="topbar">
             { cluster_button(cx) }
             <div class="transport" role="group" aria-label={cx.t("transport-label")}>
-                { play(cx) }
-                { step(cx) }
+                { play_button(cx) }
+                { step_button(cx) }
                 { until_button(cx) }
-                { speeds(cx, &OFFERED) }
+                { speed_buttons(cx, &SPEEDS) }
             </div>
             { clock(cx) }
-            { live(cx) }
-            { slow(cx) }
+            { status_pill(cx) }
+            { slowdown_note(cx) }
             <span class="spacer"></span>
             { search::open_button(cx) }
-            { button_unless(cx, cx.state.phase != Phase::Open, "btn", "share-open", "transfer",
-                "share-open", PastMsg::Share) }
+            { button_with_disabled(cx, cx.state.phase != Phase::Open, "btn", "share-open",
+                "transfer", "share-open", PastMsg::Share) }
             { settings_button(cx) }
         </header>
     }
@@ -50,11 +50,11 @@ pub fn topbar(cx: ViewContext<'_>) -> Html {
 /// The button that opens the menu of events at which virtual time can pause.
 fn until_button(cx: ViewContext<'_>) -> Html {
     let open = cx.state.overlay == Some(Overlay::UntilMenu);
-    let words = cx.t("until-menu");
+    let text = cx.t("until-menu");
     html! {
         <div class="anchor">
             <button type="button" class="ib" data-testid="until-menu" aria-haspopup="dialog"
-                aria-expanded={yes(open)} title={words.clone()} aria-label={words}
+                aria-expanded={bool_attr(open)} title={text.clone()} aria-label={text}
                 disabled={cx.state.phase != Phase::Open}
                 onclick={cx.on(Msg::Open(Overlay::UntilMenu))}>{ icon("hourglass") }</button>
             if open { { until::menu(cx) } }
@@ -64,9 +64,9 @@ fn until_button(cx: ViewContext<'_>) -> Html {
 
 /// Opens the settings.
 pub fn settings_button(cx: ViewContext<'_>) -> Html {
-    let words = cx.t("settings-title");
+    let text = cx.t("settings-title");
     html! {
-        { icon_button(cx, "ib", "settings-open", "settings", words, Msg::Open(Overlay::Settings)) }
+        { icon_button(cx, "ib", "settings-open", "settings", text, Msg::Open(Overlay::Settings)) }
     }
 }
 
@@ -79,7 +79,7 @@ pub fn cluster_button(cx: ViewContext<'_>) -> Html {
     html! {
         <div class="anchor">
             <button type="button" class="picker" data-testid="cluster-menu"
-                aria-haspopup="dialog" aria-expanded={yes(open)}
+                aria-haspopup="dialog" aria-expanded={bool_attr(open)}
                 onclick={cx.on(Msg::Open(Overlay::ClusterMenu))}>
                 { logo() }
                 <b class="brand">{ cx.t("brand-name") }</b>
@@ -88,7 +88,7 @@ pub fn cluster_button(cx: ViewContext<'_>) -> Html {
                         { cluster.to_owned() }
                     </span>
                 }
-                { preset(cx) }
+                { render_preset(cx) }
                 { icon("chevron") }
             </button>
             if open { { menu::cluster(cx) } }
@@ -97,7 +97,7 @@ pub fn cluster_button(cx: ViewContext<'_>) -> Html {
 }
 
 /// The preset of the cluster, unless it is the default one.
-fn preset(cx: ViewContext<'_>) -> Html {
+fn render_preset(cx: ViewContext<'_>) -> Html {
     let preset = cx.state.settings().preset;
     if preset == Preset::default() {
         return Html::default();
@@ -111,17 +111,17 @@ fn preset(cx: ViewContext<'_>) -> Html {
 }
 
 /// The button that starts or pauses virtual time.
-pub fn play(cx: ViewContext<'_>) -> Html {
+pub fn play_button(cx: ViewContext<'_>) -> Html {
     let running = cx.state.running();
-    let words = cx.t(if running {
+    let text = cx.t(if running {
         "transport-pause"
     } else {
         "transport-play"
     });
     html! {
         <button type="button" class="ib play" data-testid="transport-play"
-            data-running={yes(running)} aria-pressed={yes(running)}
-            title={format!("{words} (Space)")} aria-label={words}
+            data-running={bool_attr(running)} aria-pressed={bool_attr(running)}
+            title={format!("{text} (Space)")} aria-label={text}
             disabled={cx.state.phase != Phase::Open} onclick={cx.on(TimeMsg::PlayOrPause)}>
             { icon(if running { "pause" } else { "play" }) }
         </button>
@@ -129,11 +129,11 @@ pub fn play(cx: ViewContext<'_>) -> Html {
 }
 
 /// The button that delivers one event.
-pub fn step(cx: ViewContext<'_>) -> Html {
-    let words = cx.t("transport-step");
+pub fn step_button(cx: ViewContext<'_>) -> Html {
+    let text = cx.t("transport-step");
     html! {
         <button type="button" class="ib" data-testid="transport-step"
-            title={format!("{words} (.)")} aria-label={words}
+            title={format!("{text} (.)")} aria-label={text}
             disabled={cx.state.phase != Phase::Open} onclick={cx.on(TimeMsg::Step)}>
             { icon("step") }
         </button>
@@ -141,7 +141,7 @@ pub fn step(cx: ViewContext<'_>) -> Html {
 }
 
 /// Buttons for the `offered` speeds, in thousandths. The current speed is always included.
-pub fn speeds(cx: ViewContext<'_>, offered: &[u32]) -> Html {
+pub fn speed_buttons(cx: ViewContext<'_>, offered: &[u32]) -> Html {
     let now = cx.state.speed();
     let mut all = offered.to_vec();
     if !all.contains(&now) {
@@ -150,18 +150,18 @@ pub fn speeds(cx: ViewContext<'_>, offered: &[u32]) -> Html {
     }
     let choice = |permille: &u32| Choice {
         id: format!("speed-{permille}"),
-        words: factor(*permille),
-        holds: now == *permille,
+        text: format_speed(*permille),
+        is_selected: now == *permille,
         msg: Msg::Time(TimeMsg::Speed(*permille)),
     };
-    let closed = cx.state.phase != Phase::Open;
+    let disabled = cx.state.phase != Phase::Open;
     let all = all.iter().map(choice).collect();
-    choices(cx, "speed", cx.t("speed-label"), closed, all)
+    choices(cx, "speed", cx.t("speed-label"), disabled, all)
 }
 
 /// The speed as one button that steps through the speeds, for small screens.
 pub fn speed_button(cx: ViewContext<'_>) -> Html {
-    let speed = factor(cx.state.speed());
+    let speed = format_speed(cx.state.speed());
     html! {
         <button type="button" class="mo-speed" data-testid="speed-cycle"
             aria-label={format!("{} {speed}", cx.t("speed-label"))}
@@ -181,25 +181,25 @@ pub fn clock(cx: ViewContext<'_>) -> Html {
 }
 
 /// A note that virtual time runs slower than requested.
-pub fn slow(cx: ViewContext<'_>) -> Html {
+pub fn slowdown_note(cx: ViewContext<'_>) -> Html {
     let Some(slow) = cx.state.slow() else {
         return Html::default();
     };
-    let reached = measured(slow.permille);
-    let words = match slow.held_by {
-        Some(owed) => cx.say(&variants::owed(owed)),
+    let reached = format_measured_speed(slow.permille);
+    let text = match slow.held_by {
+        Some(owed) => cx.format(&variants::describe_blocker(owed)),
         None => cx.tr("slow", [("reached", reached.clone().into())]),
     };
-    let asked = factor(cx.state.speed());
+    let asked = format_speed(cx.state.speed());
     let title = cx.tr(
         "slow-explained",
         [("reached", reached.into()), ("asked", asked.into())],
     );
-    html! { <span class="slow" data-testid="slow" {title}>{ words }</span> }
+    html! { <span class="slow" data-testid="slow" {title}>{ text }</span> }
 }
 
 /// The state of the cluster in one word.
-pub fn live(cx: ViewContext<'_>) -> Html {
+pub fn status_pill(cx: ViewContext<'_>) -> Html {
     let running = cx.state.running();
     let (state, class, key) = match (&cx.state.phase, running) {
         (Phase::Open, _) if cx.state.is_preparing_step() || cx.state.is_opening_run() => {
@@ -219,17 +219,17 @@ pub fn live(cx: ViewContext<'_>) -> Html {
 }
 
 /// The button that changes the theme.
-pub fn theme(cx: ViewContext<'_>) -> Html {
+pub fn theme_button(cx: ViewContext<'_>) -> Html {
     let theme = cx.state.appearance.theme;
-    let (sign, key) = match theme {
+    let (icon_name, key) = match theme {
         Theme::Auto => ("auto", "theme-auto"),
         Theme::Light => ("sun", "theme-light"),
         Theme::Dark => ("moon", "theme-dark"),
     };
-    let words = format!("{}: {}", cx.t("theme-label"), cx.t(key));
+    let text = format!("{}: {}", cx.t("theme-label"), cx.t(key));
     html! {
         <button type="button" class="ib" data-testid="theme-toggle"
-            data-theme-choice={theme.name()} title={words.clone()} aria-label={words}
-            onclick={cx.on(PageMsg::NextTheme)}>{ icon(sign) }</button>
+            data-theme-choice={theme.name()} title={text.clone()} aria-label={text}
+            onclick={cx.on(PageMsg::NextTheme)}>{ icon(icon_name) }</button>
     }
 }

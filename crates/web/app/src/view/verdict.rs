@@ -2,21 +2,21 @@
 
 use types::{
     frame::Frame,
-    verdict::{HistoryCheck, HistoryVerdict, Placed, Unplaced},
+    verdict::{HistoryCheck, HistoryOp, HistoryVerdict, NonLinearizable},
 };
 use yew::prelude::*;
 
 use crate::{
     i18n::{
         Arg,
-        format::{grouped, shown_in},
+        format::{display_key, group_digits},
         verdicts,
     },
     state::{page::Verdict, stalls::Need},
     update::{Msg, PageMsg},
     view::{
         button::icon_button,
-        context::{ViewContext, yes},
+        context::{ViewContext, bool_attr},
         icons::icon,
         violation, why,
     },
@@ -32,11 +32,11 @@ pub fn chips(cx: ViewContext<'_>) -> Html {
     html! {
         <span class="checks" role="group" aria-label={cx.t("checks-label")}>
             if is_live {
-                { progress(cx, frame) }
-                { history(cx, &frame.checks.history) }
+                { progress_chip(cx, frame) }
+                { history_chip(cx, &frame.checks.history) }
             }
             if is_live || cx.state.violation.is_some() {
-                { invariants(cx, frame) }
+                { invariants_chip(cx, frame) }
             }
         </span>
     }
@@ -46,14 +46,14 @@ struct Chip {
     id: &'static str,
     state: &'static str,
     class: &'static str,
-    sign: &'static str,
-    words: String,
+    icon_name: &'static str,
+    text: String,
     title: String,
     count: u64,
     opens: Option<Verdict>,
 }
 
-fn chip(cx: ViewContext<'_>, chip: Chip) -> Html {
+fn render_chip(cx: ViewContext<'_>, chip: Chip) -> Html {
     let open = chip.opens.is_some() && cx.state.verdict == chip.opens;
     let msg = chip
         .opens
@@ -63,15 +63,16 @@ fn chip(cx: ViewContext<'_>, chip: Chip) -> Html {
     html! {
         <button type="button" class={classes!("verdict", chip.class)} data-testid={chip.id}
             data-state={chip.state} data-count={chip.count.to_string()} title={chip.title}
-            aria-expanded={chip.opens.map(|_| yes(open))} aria-disabled={yes(chip.opens.is_none())}
+            aria-expanded={chip.opens.map(|_| bool_attr(open))}
+            aria-disabled={bool_attr(chip.opens.is_none())}
             onclick={cx.on(msg)}>
-            { icon(chip.sign) }<span>{ chip.words }</span>
+            { icon(chip.icon_name) }<span>{ chip.text }</span>
         </button>
     }
 }
 
 /// A replica that makes no progress although nothing blocks it.
-fn progress(cx: ViewContext<'_>, frame: &Frame) -> Html {
+fn progress_chip(cx: ViewContext<'_>, frame: &Frame) -> Html {
     let Some(stall) = cx.state.stalls.longest(frame.now) else {
         return Html::default();
     };
@@ -88,18 +89,18 @@ fn progress(cx: ViewContext<'_>, frame: &Frame) -> Html {
         [
             ("region", stall.region.to_string().into()),
             ("store", store.clone().into()),
-            ("seconds", grouped(seconds).into()),
+            ("seconds", group_digits(seconds).into()),
             ("snapshots", (stall.snapshots as usize).into()),
         ],
     );
-    chip(
+    render_chip(
         cx,
         Chip {
             id: "check-progress",
             state,
             class: "wait",
-            sign: "hourglass",
-            words: cx.tr("progress-none", [("store", store.into())]),
+            icon_name: "hourglass",
+            text: cx.tr("progress-none", [("store", store.into())]),
             title,
             count: seconds,
             opens: None,
@@ -107,7 +108,7 @@ fn progress(cx: ViewContext<'_>, frame: &Frame) -> Html {
     )
 }
 
-fn invariants(cx: ViewContext<'_>, frame: &Frame) -> Html {
+fn invariants_chip(cx: ViewContext<'_>, frame: &Frame) -> Html {
     let checks = &frame.checks;
     let broken = checks.broken.as_ref().map(|broken| broken.invariant);
     let shown = cx
@@ -115,65 +116,66 @@ fn invariants(cx: ViewContext<'_>, frame: &Frame) -> Html {
         .violation
         .as_ref()
         .filter(|_| cx.state.past.is_some());
-    let (state, class, sign, words) = match broken.or(shown.map(|violation| violation.invariant)) {
-        Some(invariant) => {
-            let name = cx.t(verdicts::invariant(invariant));
-            let words = cx.tr("checks-broken", [("name", name.into())]);
-            ("broken", "bad", "shieldx", words)
-        }
-        None if checks.judged == 0 => ("begin", "wait", "shield", cx.t("checks-begin")),
-        None if cx.state.window.small => ("hold", "ok", "shield", cx.t("checks-hold-short")),
-        None => {
-            let words = cx.tr("checks-hold", [("count", Arg::Count(checks.judged))]);
-            ("hold", "ok", "shield", words)
-        }
-    };
-    chip(
+    let (state, class, icon_name, text) =
+        match broken.or(shown.map(|violation| violation.invariant)) {
+            Some(invariant) => {
+                let name = cx.t(verdicts::invariant_key(invariant));
+                let text = cx.tr("checks-broken", [("name", name.into())]);
+                ("broken", "bad", "shieldx", text)
+            }
+            None if checks.checked == 0 => ("begin", "wait", "shield", cx.t("checks-begin")),
+            None if cx.state.window.small => ("hold", "ok", "shield", cx.t("checks-hold-short")),
+            None => {
+                let text = cx.tr("checks-hold", [("count", Arg::Count(checks.checked))]);
+                ("hold", "ok", "shield", text)
+            }
+        };
+    render_chip(
         cx,
         Chip {
             id: "check-invariants",
             state,
             class,
-            sign,
-            words,
+            icon_name,
+            text,
             title: cx.t("checks-explained"),
-            count: checks.judged,
+            count: checks.checked,
             opens: cx.state.violation.is_some().then_some(Verdict::Invariant),
         },
     )
 }
 
-fn history(cx: ViewContext<'_>, check: &HistoryCheck) -> Html {
+fn history_chip(cx: ViewContext<'_>, check: &HistoryCheck) -> Html {
     let count = |key: &str, count: u64| cx.tr(key, [("count", Arg::Count(count))]);
-    let (class, words) = match &check.verdict {
+    let (class, text) = match &check.verdict {
         HistoryVerdict::Linearizable if check.behind > 0 => {
             ("wait", count("history-behind", check.behind))
         }
-        HistoryVerdict::Linearizable if check.judged == 0 => ("wait", cx.t("history-none")),
-        HistoryVerdict::Linearizable => ("ok", count("history-yes", check.judged)),
+        HistoryVerdict::Linearizable if check.checked == 0 => ("wait", cx.t("history-none")),
+        HistoryVerdict::Linearizable => ("ok", count("history-yes", check.checked)),
         HistoryVerdict::Undecided { cf, key } => {
-            let words = cx.tr("history-undecided", [("key", shown_in(*cf, key).into())]);
-            ("wait", words)
+            let text = cx.tr("history-undecided", [("key", display_key(*cf, key).into())]);
+            ("wait", text)
         }
         HistoryVerdict::Broken(_) => ("bad", cx.t("history-no")),
-        HistoryVerdict::Unwatched => ("wait", cx.t("history-unwatched")),
+        HistoryVerdict::Unchecked => ("wait", cx.t("history-unwatched")),
     };
     let title = match &check.verdict {
         HistoryVerdict::Undecided { .. } => cx.t("history-undecided-explained"),
-        HistoryVerdict::Unwatched => cx.t("history-unwatched-explained"),
+        HistoryVerdict::Unchecked => cx.t("history-unwatched-explained"),
         HistoryVerdict::Linearizable | HistoryVerdict::Broken(_) => cx.t("history-explained"),
     };
     let is_broken = matches!(check.verdict, HistoryVerdict::Broken(_));
-    chip(
+    render_chip(
         cx,
         Chip {
             id: "check-history",
-            state: verdicts::history(&check.verdict),
+            state: verdicts::history_name(&check.verdict),
             class,
-            sign: "linear",
-            words,
+            icon_name: "linear",
+            text,
             title,
-            count: check.judged,
+            count: check.checked,
             opens: is_broken.then_some(Verdict::History),
         },
     )
@@ -185,7 +187,7 @@ pub fn card(cx: ViewContext<'_>) -> Option<Html> {
     match (cx.state.shown_verdict()?, &frame.checks.history.verdict) {
         (Verdict::Invariant, _) => Some(violation::card(cx, frame, cx.state.violation.as_deref()?)),
         (Verdict::History, HistoryVerdict::Broken(unplaced)) => {
-            Some(unexplained(cx, unplaced.as_ref()))
+            Some(history_violation_panel(cx, unplaced.as_ref()))
         }
         (Verdict::Why, _) => why::card(cx),
         (Verdict::History, _) => None,
@@ -193,10 +195,10 @@ pub fn card(cx: ViewContext<'_>) -> Option<Html> {
 }
 
 /// The frame of a panel, with its heading.
-pub(super) fn shell(
+pub(super) fn panel_frame(
     cx: ViewContext<'_>,
     kind: &'static str,
-    over: String,
+    caption: String,
     name: String,
     body: Html,
 ) -> Html {
@@ -206,7 +208,7 @@ pub(super) fn shell(
             <header class="cd-head">
                 { icon("shieldx") }
                 <div role="alert">
-                    <small>{ over }</small>
+                    <small>{ caption }</small>
                     <h2 data-testid="verdict-name">{ name }</h2>
                 </div>
                 { icon_button(cx, "ib sm", "verdict-close", "x", cx.t("close"),
@@ -218,30 +220,35 @@ pub(super) fn shell(
 }
 
 /// A row of a panel with a name and a value.
-pub(super) fn fact(id: &'static str, label: String, value: String) -> Html {
+pub(super) fn detail_row(id: &'static str, label: String, value: String) -> Html {
     html! {
         <div data-field={id} data-value={value.clone()}><dt>{ label }</dt><dd>{ value }</dd></div>
     }
 }
 
-fn unexplained(cx: ViewContext<'_>, unplaced: &Unplaced) -> Html {
-    let line = |placed: &Placed| html! { <li><code>{ verdicts::placed(placed) }</code></li> };
+fn history_violation_panel(cx: ViewContext<'_>, unplaced: &NonLinearizable) -> Html {
+    let line = |placed: &HistoryOp| {
+        html! {
+            <li><code>{ verdicts::format_operation(placed) }</code></li>
+        }
+    };
     let earlier = cx.tr(
         "verdict-order-earlier",
-        [("count", grouped(unplaced.earlier).into())],
+        [("count", group_digits(unplaced.earlier).into())],
     );
     let body = html! {
         <div class="in-body">
             <p class="cd-rule">
-                { cx.words.attribute("invariant-linearizable", "rule").unwrap_or_default() }
+                { cx.locale.attribute("invariant-linearizable", "rule").unwrap_or_default() }
             </p>
             <dl class="kv">
-                { fact("key", cx.t("verdict-key"), shown_in(unplaced.cf, &unplaced.key)) }
-                { fact("client", cx.t("verdict-client"), unplaced.operation.client.to_string()) }
+                { detail_row("key", cx.t("verdict-key"), display_key(unplaced.cf, &unplaced.key)) }
+                { detail_row("client", cx.t("verdict-client"),
+                    unplaced.operation.client.to_string()) }
             </dl>
             <h3>{ cx.t("verdict-not-placed") }</h3>
             <p class="in-note bad" data-testid="verdict-operation">
-                <code>{ verdicts::placed(&unplaced.operation) }</code>
+                <code>{ verdicts::format_operation(&unplaced.operation) }</code>
             </p>
             <h3>{ cx.t("verdict-order") }
                 if unplaced.earlier > 0 { <span class="note">{ earlier }</span> }
@@ -250,5 +257,5 @@ fn unexplained(cx: ViewContext<'_>, unplaced: &Unplaced) -> Html {
         </div>
     };
     let name = cx.t("invariant-linearizable");
-    shell(cx, "history", cx.t("verdict-history"), name, body)
+    panel_frame(cx, "history", cx.t("verdict-history"), name, body)
 }

@@ -12,7 +12,7 @@ use super::{
     button::button,
     context::ViewContext,
     icons::icon,
-    verdict::{fact, shell},
+    verdict::{detail_row, panel_frame},
 };
 use crate::{
     i18n::{Message, facts, format::seconds, injected_bugs, variants, verdicts},
@@ -21,32 +21,32 @@ use crate::{
 };
 
 /// Maximum number of trace steps shown.
-const STEPS_SHOWN: usize = 60;
+const MAX_TRACE_STEPS: usize = 60;
 
 /// Renders the violation panel.
 pub fn card(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> Html {
-    let key = verdicts::invariant(violation.invariant);
+    let key = verdicts::invariant_key(violation.invariant);
     let at = seconds(violation.moment.at.get());
-    let over = cx.tr("verdict-at", [("at", at.into())]);
+    let caption = cx.tr("verdict-at", [("at", at.into())]);
     let state = cx.state;
-    let happened = verdicts::happened(
+    let happened = verdicts::describe_violation(
         violation,
-        state.holders_at_violation(),
+        state.replicas_at_violation(),
         state.other_leader(),
     );
-    let rule = cx.words.attribute(key, "rule");
+    let rule = cx.locale.attribute(key, "rule");
     let rule = rule.map(|rule| cx.tr("verdict-rule", [("rule", rule.into())]));
     let show = PastMsg::GoTo(Goal::Event(violation.moment.event));
     let body = html! {
         <div class="in-body">
-            <p class="cd-rule" data-testid="verdict-happened">{ cx.say(&happened) }</p>
+            <p class="cd-rule" data-testid="verdict-happened">{ cx.format(&happened) }</p>
             if state.visible_violation().is_none() {
                 { button(cx, "btn primary cd-on", "verdict-show", "step", "verdict-show", show) }
             }
             <p class="cd-note">{ rule }</p>
-            { culprit(cx, frame, violation) }
+            { render_injected_bug(cx, frame, violation) }
             <h3>{ cx.t("verdict-steps") }</h3>
-            { reasons(cx, frame, violation) }
+            { render_reasons(cx, frame, violation) }
             if state.past.is_none() {
                 <p class="cd-note">{ cx.t("verdict-stopped") }</p>
                 if !state.running() {
@@ -54,14 +54,14 @@ pub fn card(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> Html {
                         TimeMsg::PlayOrPause) }
                 }
             }
-            { details(cx, frame, violation) }
+            { render_details(cx, frame, violation) }
         </div>
     };
-    shell(cx, "invariant", over, cx.t(key), body)
+    panel_frame(cx, "invariant", caption, cx.t(key), body)
 }
 
 /// The store with an injected bug that caused this violation.
-fn culprit(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> Html {
+fn render_injected_bug(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> Html {
     let mut stores = frame.stores.iter();
     let store = stores.find(|store| store.id == violation.store);
     let rule = store.and_then(|store| store.rules_in_force.as_ref());
@@ -71,12 +71,12 @@ fn culprit(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> Html {
     let sentence = Message::new("verdict-culprit")
         .with("store", violation.store.to_string())
         .with("rule", injected_bugs::title(rule));
-    html! { <p class="in-note bad">{ icon("bolt") }<span>{ cx.say(&sentence) }</span></p> }
+    html! { <p class="in-note bad">{ icon("bolt") }<span>{ cx.format(&sentence) }</span></p> }
 }
 
 /// The events that led to the violation, and the violation itself at the end.
-fn reasons(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> Html {
-    let reasons = cx.state.reasons_of_violation();
+fn render_reasons(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> Html {
+    let reasons = cx.state.violation_causes();
     let is_last = |line: &Line| match &line.what {
         What::Fact(fact) => fact.store == violation.store && fact.at == violation.moment.at,
         _ => false,
@@ -84,22 +84,25 @@ fn reasons(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> Html {
     let last = violation.trace.last();
     let last = last.filter(|_| !reasons.last().is_some_and(|line| is_last(line)));
     let line = |line: &&Line| {
-        let (who, words) = match &line.what {
-            What::Action(action) => (cx.actor(), variants::action(action)),
-            What::Ways { shut, opened } => (cx.actor(), variants::ways(shut, opened)),
+        let (actor, text) = match &line.what {
+            What::Action(action) => (cx.actor(), variants::describe_action(action)),
+            What::Links { blocked, unblocked } => {
+                (cx.actor(), variants::describe_links(blocked, unblocked))
+            }
             What::Fact(fact) => (
                 fact.store.to_string(),
-                facts::sentence(fact, frame, &cx.state.feed.peers),
+                facts::describe(fact, frame, &cx.state.feed.peers),
             ),
             What::Late(_) | What::Skipped(_) => return Html::default(),
         };
-        event(cx, who, &words, line.newest(), is_last(line))
+        render_event(cx, actor, &text, line.newest(), is_last(line))
     };
     html! {
         <ol class="cd-steps" data-testid="verdict-steps">
             { for reasons.iter().map(line) }
             if let Some(step) = last {
-                { event(cx, step.store.to_string(), &verdicts::step(&step.seen, &frame.region),
+                { render_event(cx, step.store.to_string(),
+                    &verdicts::describe_step(&step.seen, &frame.region),
                     step.moment.at, true) }
             }
         </ol>
@@ -107,17 +110,17 @@ fn reasons(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> Html {
 }
 
 /// An event. A click shows its moment.
-fn event(
+fn render_event(
     cx: ViewContext<'_>,
-    who: String,
-    words: &Message,
+    actor: String,
+    text: &Message,
     at: VirtualTime,
     is_violation: bool,
 ) -> Html {
     html! {
         <li class={is_violation.then_some("bad")}>
-            <b>{ who }</b>
-            <span>{ cx.say(words) }</span>
+            <b>{ actor }</b>
+            <span>{ cx.format(text) }</span>
             <button type="button" class="why-at" title={cx.t("feed-show")}
                 onclick={cx.on(PastMsg::GoTo(Goal::Time(at)))}>{ seconds(at.get()) }</button>
         </li>
@@ -125,9 +128,9 @@ fn event(
 }
 
 /// The report of the checker.
-fn details(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> Html {
+fn render_details(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> Html {
     let (letter, number) = (violation.invariant.letter(), violation.invariant.number());
-    let steps = &violation.trace[violation.trace.len().saturating_sub(STEPS_SHOWN)..];
+    let steps = &violation.trace[violation.trace.len().saturating_sub(MAX_TRACE_STEPS)..];
     let note = cx.tr(
         "verdict-steps-shown",
         [
@@ -139,21 +142,21 @@ fn details(cx: ViewContext<'_>, frame: &Frame, violation: &Violation) -> Html {
         <details class="cd-all" data-testid="verdict-details">
             <summary>{ icon("chevron") }{ cx.t("verdict-details") }</summary>
             <dl class="kv">
-                { fact("invariant", cx.t("verdict-invariant"), format!("{letter}{number}")) }
-                { fact("store", cx.t("verdict-who"), violation.store.to_string()) }
-                { fact("event", cx.t("field-event"), violation.moment.event.to_string()) }
-                { fact("term", cx.t("field-term"), violation.term.get().to_string()) }
-                { fact("index", cx.t("column-index"), violation.index.to_string()) }
-                { fact("region", cx.t("heading-region"), violation.region.to_string()) }
+                { detail_row("invariant", cx.t("verdict-invariant"), format!("{letter}{number}")) }
+                { detail_row("store", cx.t("verdict-who"), violation.store.to_string()) }
+                { detail_row("event", cx.t("field-event"), violation.moment.event.to_string()) }
+                { detail_row("term", cx.t("field-term"), violation.term.get().to_string()) }
+                { detail_row("index", cx.t("column-index"), violation.index.to_string()) }
+                { detail_row("region", cx.t("heading-region"), violation.region.to_string()) }
             </dl>
             <p class="cd-note">{ note }</p>
-            <ol class="cd-steps">{ for steps.iter().map(|one| step(cx, frame, one)) }</ol>
+            <ol class="cd-steps">{ for steps.iter().map(|one| render_step(cx, frame, one)) }</ol>
         </details>
     }
 }
 
-fn step(cx: ViewContext<'_>, frame: &Frame, step: &TraceStep) -> Html {
-    let words = cx.say(&verdicts::step(&step.seen, &frame.region));
+fn render_step(cx: ViewContext<'_>, frame: &Frame, step: &TraceStep) -> Html {
+    let text = cx.format(&verdicts::describe_step(&step.seen, &frame.region));
     let at = seconds(step.moment.at.get());
     html! {
         <li>
@@ -161,7 +164,7 @@ fn step(cx: ViewContext<'_>, frame: &Frame, step: &TraceStep) -> Html {
                 onclick={cx.on(StoreMsg::Select(Some(step.store)))}>
                 { step.store.to_string() }
             </button>
-            <span>{ words }</span>
+            <span>{ text }</span>
             <time title={step.moment.event.to_string()}>{ at }</time>
         </li>
     }

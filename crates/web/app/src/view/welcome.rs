@@ -25,7 +25,7 @@ pub fn welcome(cx: ViewContext<'_>) -> Option<Html> {
                     onclick={cx.on(PageMsg::ShowVerdict(None))}>{ icon("x") }</button>
                 <h2>{ cx.t("welcome-title") }</h2>
                 <p>{ cx.tr("welcome-text", [("stores", stores.into())]) }</p>
-                { first_step(cx, stores) }
+                { render_suggested_action(cx, stores) }
                 <button type="button" class="wl-row" data-testid="welcome-finder"
                     onclick={cx.on(Msg::Open(Overlay::Finder))}>
                     { icon("warn") }
@@ -67,9 +67,9 @@ pub fn scenes(cx: ViewContext<'_>) -> Html {
 }
 
 /// The proposed action, which fits the state of the cluster.
-fn first_step(cx: ViewContext<'_>, stores: usize) -> Html {
+fn render_suggested_action(cx: ViewContext<'_>, stores: usize) -> Html {
     let step = cx.state.first_step();
-    let (name, words, more, button) = match step {
+    let (name, text, more, button) = match step {
         FirstStep::Wait => (
             "wait",
             cx.t("welcome-wait"),
@@ -109,10 +109,10 @@ fn first_step(cx: ViewContext<'_>, stores: usize) -> Html {
     };
     html! {
         <div class="wl-do" data-testid="welcome-step" data-step={name}>
-            <span><b>{ words }</b>{ more }</span>
-            if let Some((sign, words, msg)) = button {
+            <span><b>{ text }</b>{ more }</span>
+            if let Some((icon_name, text, msg)) = button {
                 <button type="button" class="btn primary" data-testid="welcome-do"
-                    onclick={cx.on(msg)}>{ icon(sign) }{ words }</button>
+                    onclick={cx.on(msg)}>{ icon(icon_name) }{ text }</button>
             }
         </div>
     }

@@ -2,7 +2,7 @@
 
 use protocol::Goal;
 use types::{
-    frame::{Frame, Happening, Life, WhyTopic},
+    frame::{Frame, ProcessStatus, TimelineItem, WhyTopic},
     id::StoreId,
     raft::{LogPosition, RaftFact, Role, VoteVerdict},
     time::VirtualTime,
@@ -25,10 +25,10 @@ use crate::{
 };
 
 /// The *Why?* button for `topic`.
-pub fn ask(cx: ViewContext<'_>, topic: WhyTopic) -> Html {
+pub fn why_button(cx: ViewContext<'_>, topic: WhyTopic) -> Html {
     html! {
         <button type="button" class="why-ask" data-testid="why-this"
-            onclick={on_click(cx, PastMsg::WhyThis(topic))}>{ cx.t("why-ask") }</button>
+            onclick={on_click(cx, PastMsg::WhyTopic(topic))}>{ cx.t("why-ask") }</button>
     }
 }
 
@@ -39,14 +39,14 @@ pub fn card(cx: ViewContext<'_>) -> Option<Html> {
     let reasons = match &why.reasons {
         None => html! { <p class="in-note">{ cx.t("why-wait") }</p> },
         Some(reasons) => {
-            let standing = standing(cx, frame, why, reasons);
+            let standing = subject_status(cx, frame, why, reasons);
             if reasons.is_empty() && standing.is_none() {
                 html! { <p class="in-note">{ cx.t("why-nothing") }</p> }
             } else {
                 html! {
                     <ol class="why" data-testid="why-reasons">
-                        { for reasons.iter().map(|reason| link(cx, frame, reason)) }
-                        if let Some(words) = standing { <li><p>{ words }</p></li> }
+                        { for reasons.iter().map(|reason| render_reason(cx, frame, reason)) }
+                        if let Some(text) = standing { <li><p>{ text }</p></li> }
                     </ol>
                 }
             }
@@ -58,7 +58,9 @@ pub fn card(cx: ViewContext<'_>) -> Option<Html> {
             aria-label={cx.t("why-label")}>
             <header class="cd-head">
                 { icon("help") }
-                <div><small>{ cx.t("why-label") }</small><h2>{ question(cx, frame, why) }</h2></div>
+                <div>
+                    <small>{ cx.t("why-label") }</small><h2>{ question_text(cx, frame, why) }</h2>
+                </div>
                 { icon_button(cx, "ib sm", "why-close", "x", cx.t("close"),
                     PageMsg::ShowVerdict(None)) }
             </header>
@@ -72,13 +74,13 @@ pub fn conclusion(cx: ViewContext<'_>) -> Option<String> {
     let why = cx.state.why.as_ref();
     let why = why.filter(|_| cx.state.verdict == Some(Verdict::Why))?;
     let (frame, reasons) = (cx.state.frame.as_deref()?, why.reasons.as_ref()?);
-    standing(cx, frame, why, reasons).or_else(|| {
-        let (who, words, ..) = sentence(cx, frame, reasons.last()?);
-        Some(format!("{who} {words}"))
+    subject_status(cx, frame, why, reasons).or_else(|| {
+        let (actor, text, ..) = describe_event(cx, frame, reasons.last()?);
+        Some(format!("{actor} {text}"))
     })
 }
 
-fn question(cx: ViewContext<'_>, frame: &Frame, why: &Why) -> String {
+fn question_text(cx: ViewContext<'_>, frame: &Frame, why: &Why) -> String {
     if let WhyTopic::Operation(id) = why.topic {
         let operation = frame.operations.iter().find(|one| one.id == id);
         let command = operation.map(|one| variants::command_text(&one.command));
@@ -103,7 +105,7 @@ fn question(cx: ViewContext<'_>, frame: &Frame, why: &Why) -> String {
         (WhyTopic::Entry(_, index), _) if index <= store.commit => "why-committed",
         (WhyTopic::Entry(..), _) => "why-not-committed",
         _ if !is_alive(&store.life) => "why-down",
-        _ if store.life == Life::Paused => "why-store-paused",
+        _ if store.life == ProcessStatus::Paused => "why-store-paused",
         _ if store.peer.is_none() => "why-no-replica",
         (_, Role::Leader) => "why-leader",
         (_, Role::Candidate | Role::PreCandidate) => "why-candidate",
@@ -133,11 +135,11 @@ fn question(cx: ViewContext<'_>, frame: &Frame, why: &Why) -> String {
 }
 
 /// The subject's status at the shown moment: an entry's commit status, or a store's membership.
-fn standing(
+fn subject_status(
     cx: ViewContext<'_>,
     frame: &Frame,
     why: &Why,
-    reasons: &[Happening],
+    reasons: &[TimelineItem],
 ) -> Option<String> {
     let (store, index) = match why.topic {
         WhyTopic::Role(_) => {
@@ -146,12 +148,12 @@ fn standing(
             return match store.peer {
                 None if is_member => Some(cx.t("why-replica-comes")),
                 None => Some(cx.t("why-no-member")),
-                Some(_) if store.term == FIRST_TERM => first_term(cx, frame),
+                Some(_) if store.term == FIRST_TERM => first_term_note(cx, frame),
                 Some(_) => None,
             };
         }
         WhyTopic::Entry(store, index) => (store, index),
-        WhyTopic::Operation(_) => match reasons.iter().rev().find_map(proposed) {
+        WhyTopic::Operation(_) => match reasons.iter().rev().find_map(find_proposal) {
             Some((store, at)) => match cx.state.is_replaced(store, at) {
                 Some(true) => return Some(cx.t("why-replaced")),
                 Some(false) => return Some(cx.t("why-overwritten")),
@@ -162,28 +164,28 @@ fn standing(
         _ => return None,
     };
     let story = cx.state.explain_entry(store, index)?;
-    Some(explanation::entry(cx, &story))
+    Some(explanation::describe_entry(cx, &story))
 }
 
 /// Why the first election of a region is not for term 1.
-fn first_term(cx: ViewContext<'_>, frame: &Frame) -> Option<String> {
+fn first_term_note(cx: ViewContext<'_>, frame: &Frame) -> Option<String> {
     let begins_at_one = frame.settings.dialect().empty_log_at_start;
     (!begins_at_one).then(|| cx.t("why-first-term"))
 }
 
 /// The leader that appended an operation, and its log position.
-fn proposed(reason: &Happening) -> Option<(StoreId, LogPosition)> {
+fn find_proposal(reason: &TimelineItem) -> Option<(StoreId, LogPosition)> {
     match reason {
-        Happening::Fact(fact) => match fact.fact.body {
+        TimelineItem::Fact(fact) => match fact.fact.body {
             FactBody::Proposed { at, .. } => Some((fact.store, at)),
             _ => None,
         },
-        Happening::Act { .. } => None,
+        TimelineItem::Act { .. } => None,
     }
 }
 
 /// The ends of the two logs that a voter compared.
-fn logs(cx: ViewContext<'_>, body: &FactBody) -> String {
+fn log_comparison(cx: ViewContext<'_>, body: &FactBody) -> String {
     match body {
         FactBody::Raft(RaftFact::VoteDecided {
             verdict: VoteVerdict::Granted,
@@ -202,34 +204,34 @@ fn logs(cx: ViewContext<'_>, body: &FactBody) -> String {
 }
 
 /// An event's actor, description, time and seek target.
-fn sentence(
+fn describe_event(
     cx: ViewContext<'_>,
     frame: &Frame,
-    reason: &Happening,
+    reason: &TimelineItem,
 ) -> (String, String, VirtualTime, Goal) {
     match reason {
-        Happening::Fact(fact) => (
+        TimelineItem::Fact(fact) => (
             fact.store.to_string(),
             format!(
                 "{}{}",
-                cx.say(&facts::sentence(fact, frame, &cx.state.feed.peers)),
-                logs(cx, &fact.fact.body)
+                cx.format(&facts::describe(fact, frame, &cx.state.feed.peers)),
+                log_comparison(cx, &fact.fact.body)
             ),
             fact.at,
             Goal::Event(fact.fact.cause),
         ),
-        Happening::Act { at, action, .. } => {
-            let words = cx.say(&variants::action(action));
-            (cx.actor(), words, *at, Goal::Time(*at))
+        TimelineItem::Act { at, action, .. } => {
+            let text = cx.format(&variants::describe_action(action));
+            (cx.actor(), text, *at, Goal::Time(*at))
         }
     }
 }
 
-fn link(cx: ViewContext<'_>, frame: &Frame, reason: &Happening) -> Html {
-    let (who, words, at, goal) = sentence(cx, frame, reason);
+fn render_reason(cx: ViewContext<'_>, frame: &Frame, reason: &TimelineItem) -> Html {
+    let (actor, text, at, goal) = describe_event(cx, frame, reason);
     html! {
         <li>
-            <p><b>{ who }</b>{ " " }{ words }</p>
+            <p><b>{ actor }</b>{ " " }{ text }</p>
             <button type="button" class="why-at" title={cx.t("why-go")}
                 onclick={cx.on(PastMsg::GoTo(goal))}>{ seconds(at.get()) }</button>
         </li>

@@ -11,17 +11,17 @@ use wasm_bindgen_futures::spawn_local;
 use super::{
     cluster_db::{Chunk, ClusterDb},
     live::Live,
-    notice,
+    send_notice,
 };
 use crate::disk::DiskError;
 
 /// Minimum interval between saves, in real microseconds.
-const APART_US: u64 = 200_000;
+const MIN_SAVE_INTERVAL_US: u64 = 200_000;
 /// Save intervals when only the clock has changed, for a visible and a hidden page.
-const IDLE_APART_US: u64 = 1_000_000;
-const HIDDEN_APART_US: u64 = 10_000_000;
+const IDLE_SAVE_INTERVAL_US: u64 = 1_000_000;
+const HIDDEN_SAVE_INTERVAL_US: u64 = 10_000_000;
 /// Retry delay after a failed save, in real microseconds.
-const RETRY_US: u64 = 1_000_000;
+const RETRY_DELAY_US: u64 = 1_000_000;
 
 /// Tracks unsaved data and the save schedule.
 #[derive(Debug)]
@@ -30,13 +30,13 @@ pub(super) struct Autosave {
     next_chunk: u32,
     /// Chunks not yet known to be saved, oldest first. Without a database, this holds all chunks.
     pub(super) chunks: VecDeque<Chunk>,
-    wanted: bool,
+    is_requested: bool,
     busy: bool,
     /// Earliest time of the next save, in real microseconds.
     next_us: u64,
     /// The last saved state and when it was saved, in real microseconds.
     last: Option<(SavedCluster, u64)>,
-    told: Option<String>,
+    reported_error: Option<String>,
     /// Distinguishes this cluster from a later one in the same worker.
     token: Rc<()>,
 }
@@ -47,32 +47,32 @@ impl Autosave {
             segment,
             next_chunk: 0,
             chunks: VecDeque::new(),
-            wanted: true,
+            is_requested: true,
             busy: false,
             next_us: 0,
             last: None,
-            told: None,
+            reported_error: None,
             token: Rc::new(()),
         }
     }
 
     /// Requests a save as soon as possible.
-    pub(super) fn want(&mut self) {
-        self.wanted = true;
-        if self.told.is_none() {
+    pub(super) fn request(&mut self) {
+        self.is_requested = true;
+        if self.reported_error.is_none() {
             self.next_us = 0;
         }
     }
 
     /// Returns when to check again, in real microseconds, or `None` if no timer is needed.
-    pub(super) fn deadline(&self, running: bool, seen: bool) -> Option<u64> {
-        let last = self.last.as_ref().filter(|_| !self.wanted);
-        let due = last.map_or(0, |(_, saved_us)| saved_us + idle_apart_us(seen));
-        ((running || self.wanted) && !self.busy).then_some(due.max(self.next_us))
+    pub(super) fn deadline(&self, running: bool, visible: bool) -> Option<u64> {
+        let last = self.last.as_ref().filter(|_| !self.is_requested);
+        let due = last.map_or(0, |(_, saved_us)| saved_us + idle_interval_us(visible));
+        ((running || self.is_requested) && !self.busy).then_some(due.max(self.next_us))
     }
 
     /// Whether saving `cluster` can wait, because only its clock changed since the last save.
-    fn can_wait(&self, cluster: &SavedCluster, real: u64, seen: bool) -> bool {
+    fn can_wait(&self, cluster: &SavedCluster, real_us: u64, visible: bool) -> bool {
         let Some((last, saved_us)) = &self.last else {
             return false;
         };
@@ -81,7 +81,7 @@ impl Autosave {
             run_hash: last.run_hash,
             ..cluster.clone()
         };
-        !self.wanted && real < saved_us + idle_apart_us(seen) && as_last == *last
+        !self.is_requested && real_us < saved_us + idle_interval_us(visible) && as_last == *last
     }
 
     /// Returns the sequence number of the next chunk.
@@ -90,11 +90,11 @@ impl Autosave {
     }
 
     /// Starts the recording with the encoded chunks of earlier segments.
-    pub(super) fn begin_after(&mut self, earlier: Vec<u8>) {
+    pub(super) fn prepend_segments(&mut self, earlier: Vec<u8>) {
         self.chunks.push_back(Chunk::earlier(earlier));
     }
 
-    fn take(&mut self, chunk: Bytes) {
+    fn push_chunk(&mut self, chunk: Bytes) {
         self.chunks.push_back(Chunk {
             segment: self.segment,
             n: self.next_chunk,
@@ -105,29 +105,33 @@ impl Autosave {
 }
 
 /// Returns the save interval when only the clock has changed, in real microseconds.
-const fn idle_apart_us(seen: bool) -> u64 {
-    if seen { IDLE_APART_US } else { HIDDEN_APART_US }
+const fn idle_interval_us(visible: bool) -> u64 {
+    if visible {
+        IDLE_SAVE_INTERVAL_US
+    } else {
+        HIDDEN_SAVE_INTERVAL_US
+    }
 }
 
 impl Live {
     /// Saves the cluster if a save is due. Must be called between rounds, so that the saved state
     /// is consistent.
-    pub(super) fn save(&mut self, real: u64) {
-        let (running, seen) = (self.is_advancing(), self.is_seen());
+    pub(super) fn save(&mut self, real_us: u64) {
+        let (running, visible) = (self.is_advancing(), self.is_visible());
         let autosave = &mut self.autosave;
-        let due = autosave.wanted || running;
-        if autosave.busy || real < autosave.next_us || !due {
+        let due = autosave.is_requested || running;
+        if autosave.busy || real_us < autosave.next_us || !due {
             return;
         }
-        autosave.next_us = real + APART_US;
+        autosave.next_us = real_us + MIN_SAVE_INTERVAL_US;
         let saved = self.conductor.saved();
-        if autosave.can_wait(&saved, real, seen) {
+        if autosave.can_wait(&saved, real_us, visible) {
             return;
         }
-        autosave.wanted = false;
-        autosave.last = Some((saved.clone(), real));
+        autosave.is_requested = false;
+        autosave.last = Some((saved.clone(), real_us));
         self.flush_chunk();
-        let Some(db) = self.handle.saves_to().cloned() else {
+        let Some(db) = self.handle.save_target().cloned() else {
             return;
         };
         let autosave = &mut self.autosave;
@@ -135,35 +139,35 @@ impl Live {
         let chunks = autosave.chunks.clone();
         let (host, token) = (self.host.clone(), Rc::downgrade(&autosave.token));
         spawn_local(async move {
-            let ended = db.save(&saved, &chunks).await;
+            let result = db.save(&saved, &chunks).await;
             let Some(host) = host.upgrade() else { return };
             host.with_live(|live| {
                 // Ignore the result if the cluster was replaced during the save.
                 if token.ptr_eq(&Rc::downgrade(&live.autosave.token)) {
-                    live.saved(&ended, chunks.len());
+                    live.on_saved(&result, chunks.len());
                 }
             });
         });
     }
 
-    fn saved(&mut self, ended: &Result<(), DiskError>, chunks: usize) {
+    fn on_saved(&mut self, result: &Result<(), DiskError>, chunks: usize) {
         let autosave = &mut self.autosave;
         autosave.busy = false;
-        match ended {
+        match result {
             Ok(()) => {
                 autosave.chunks.drain(..chunks);
-                autosave.told = None;
-                self.note_storage(None, false);
+                autosave.reported_error = None;
+                self.set_storage_full(None, false);
             }
             Err(error) => {
-                autosave.wanted = true;
-                autosave.next_us = port::real_us() + RETRY_US;
+                autosave.is_requested = true;
+                autosave.next_us = port::real_us() + RETRY_DELAY_US;
                 let reason = error.to_string();
                 if *error == DiskError::Full {
-                    self.note_storage(None, true);
-                } else if autosave.told.as_ref() != Some(&reason) {
-                    autosave.told = Some(reason.clone());
-                    notice(Notice::Unsaved { reason });
+                    self.set_storage_full(None, true);
+                } else if autosave.reported_error.as_ref() != Some(&reason) {
+                    autosave.reported_error = Some(reason.clone());
+                    send_notice(Notice::Unsaved { reason });
                 }
             }
         }
@@ -175,16 +179,16 @@ impl Live {
         let chunk = Bytes::from(self.conductor.take_chunk());
         if !chunk.is_empty() {
             self.replay.continue_recording(&chunk);
-            self.autosave.take(chunk);
+            self.autosave.push_chunk(chunk);
         }
     }
 
     /// Performs a final save before another tab takes over the cluster.
     pub(super) async fn final_save(&mut self) {
         self.flush_chunk();
-        if let Some(db) = self.handle.saves_to() {
-            let ended = ClusterDb::save(db, &self.conductor.saved(), &self.autosave.chunks).await;
-            if let Err(error) = ended {
+        if let Some(db) = self.handle.save_target() {
+            let result = ClusterDb::save(db, &self.conductor.saved(), &self.autosave.chunks).await;
+            if let Err(error) = result {
                 port::log(&format!("the cluster was not saved: {error}"));
             }
         }

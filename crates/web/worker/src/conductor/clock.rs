@@ -5,29 +5,29 @@ use std::collections::VecDeque;
 use types::time::VirtualTime;
 
 /// Minimum speed, in permille of real time.
-pub(super) const PERMILLE_MIN: u32 = 10;
+pub(super) const MIN_SPEED: u32 = 10;
 /// Maximum speed, in permille of real time.
-pub(super) const PERMILLE_MAX: u32 = 10_000;
+pub(super) const MAX_SPEED: u32 = 10_000;
 /// Maximum speed of a simulated cluster, whose stores respond synchronously.
-pub(super) const SIMULATED_PERMILLE_MAX: u32 = 1_000_000;
+pub(super) const MAX_SIMULATED_SPEED: u32 = 1_000_000;
 
 /// Cap on the elapsed time between two clock readings, in real microseconds. A longer gap means
 /// that the machine was suspended or the clock was blocked.
-const GAP_US_MAX: u64 = 250_000;
-/// Like `GAP_US_MAX`, for a hidden page, which reads the clock only once per second.
-const HIDDEN_GAP_US_MAX: u64 = 2_000_000;
+const MAX_GAP_US: u64 = 250_000;
+/// Like `MAX_GAP_US`, for a hidden page, which reads the clock only once per second.
+const MAX_HIDDEN_GAP_US: u64 = 2_000_000;
 /// Maximum lag that a cluster catches up on, in real microseconds. Under load, it falls behind
 /// whenever the page renders or the replay worker catches up.
-const BEHIND_US_MAX: u64 = 1_000_000;
+const MAX_LAG_US: u64 = 1_000_000;
 
 /// Computes how far virtual time may advance.
 #[derive(Debug)]
 pub(super) struct Clock {
     running: bool,
     permille: u32,
-    permille_max: u32,
-    looked_us: u64,
-    gap_us_max: u64,
+    max_permille: u32,
+    last_read_us: u64,
+    max_gap_us: u64,
     /// The target time, in virtual nanoseconds to avoid rounding errors at any speed.
     target: u64,
 }
@@ -38,13 +38,13 @@ impl Clock {
         Self {
             running: true,
             permille: 1_000,
-            permille_max: if is_simulated {
-                SIMULATED_PERMILLE_MAX
+            max_permille: if is_simulated {
+                MAX_SIMULATED_SPEED
             } else {
-                PERMILLE_MAX
+                MAX_SPEED
             },
-            looked_us: real_us,
-            gap_us_max: GAP_US_MAX,
+            last_read_us: real_us,
+            max_gap_us: MAX_GAP_US,
             target: now.get() * 1_000,
         }
     }
@@ -61,42 +61,44 @@ impl Clock {
     pub(super) fn set_running(&mut self, running: bool, now: VirtualTime, real_us: u64) {
         self.read(now, real_us);
         self.running = running;
-        self.limit_lead(now, self.gap_us_max);
+        self.limit_lead(now, self.max_gap_us);
     }
 
     /// Changes the speed. Values out of range are clamped.
     pub(super) fn set_speed(&mut self, permille: u32, now: VirtualTime, real_us: u64) {
         self.read(now, real_us);
-        self.permille = permille.clamp(PERMILLE_MIN, self.permille_max);
-        self.limit_lead(now, self.gap_us_max);
+        self.permille = permille.clamp(MIN_SPEED, self.max_permille);
+        self.limit_lead(now, self.max_gap_us);
     }
 
     /// Sets whether the page is hidden. The clock is then read less often.
     pub(super) const fn set_hidden(&mut self, hidden: bool) {
-        self.gap_us_max = if hidden {
-            HIDDEN_GAP_US_MAX
+        self.max_gap_us = if hidden {
+            MAX_HIDDEN_GAP_US
         } else {
-            GAP_US_MAX
+            MAX_GAP_US
         };
     }
 
     /// Reads the clock and returns the time up to which events are due. `now` is the time of the
     /// last event.
     pub(super) fn read(&mut self, now: VirtualTime, real_us: u64) -> VirtualTime {
-        let passed = real_us.saturating_sub(self.looked_us).min(self.gap_us_max);
-        self.looked_us = real_us;
+        let elapsed = real_us
+            .saturating_sub(self.last_read_us)
+            .min(self.max_gap_us);
+        self.last_read_us = real_us;
         if self.running {
-            self.target += passed * u64::from(self.permille);
+            self.target += elapsed * u64::from(self.permille);
         }
-        self.limit_lead(now, BEHIND_US_MAX.max(self.gap_us_max));
+        self.limit_lead(now, MAX_LAG_US.max(self.max_gap_us));
         self.target()
     }
 
     /// Clamps the target to between `now` and `real_us` real microseconds after it.
     fn limit_lead(&mut self, now: VirtualTime, real_us: u64) {
-        let stands = now.get() * 1_000;
-        let most = stands + real_us * u64::from(self.permille);
-        self.target = self.target.min(most).max(stands);
+        let now_ns = now.get() * 1_000;
+        let max_ns = now_ns + real_us * u64::from(self.permille);
+        self.target = self.target.min(max_ns).max(now_ns);
     }
 
     /// Returns the time up to which events are due, as of the last reading.
@@ -107,13 +109,13 @@ impl Clock {
     /// Returns when `at` becomes due, in real microseconds, assuming the clock keeps running.
     pub(super) fn due_us(&self, at: VirtualTime) -> u64 {
         let ahead = (at.get() * 1_000).saturating_sub(self.target);
-        self.looked_us + ahead.div_ceil(u64::from(self.permille))
+        self.last_read_us + ahead.div_ceil(u64::from(self.permille))
     }
 }
 
 /// The measurement window and the sampling interval, in real microseconds.
-const METER_US: u64 = 1_000_000;
-const METER_STEP_US: u64 = 50_000;
+const METER_WINDOW_US: u64 = 1_000_000;
+const SAMPLE_INTERVAL_US: u64 = 50_000;
 
 /// Measures the average speed over the last second.
 #[derive(Debug, Default)]
@@ -128,12 +130,12 @@ impl Meter {
     }
 
     /// Adds a sample of virtual time.
-    pub(super) fn note(&mut self, now: VirtualTime, real_us: u64) {
+    pub(super) fn record(&mut self, now: VirtualTime, real_us: u64) {
         let last = self.samples.back().map_or(0, |&(real, _)| real);
-        if self.samples.is_empty() || real_us >= last + METER_STEP_US {
+        if self.samples.is_empty() || real_us >= last + SAMPLE_INTERVAL_US {
             self.samples.push_back((real_us, now.get()));
         }
-        while self.samples.len() > 2 && self.samples[1].0 + METER_US <= real_us {
+        while self.samples.len() > 2 && self.samples[1].0 + METER_WINDOW_US <= real_us {
             self.samples.pop_front();
         }
     }
@@ -143,8 +145,8 @@ impl Meter {
         let Some(&(real, virt)) = self.samples.front() else {
             return 0;
         };
-        let passed = real_us.saturating_sub(real).max(1);
-        let permille = now.get().saturating_sub(virt) * 1_000 / passed;
+        let elapsed = real_us.saturating_sub(real).max(1);
+        let permille = now.get().saturating_sub(virt) * 1_000 / elapsed;
         u32::try_from(permille).unwrap_or(u32::MAX)
     }
 }
@@ -162,8 +164,8 @@ mod tests {
         let mut clock = Clock::new(at(500), 0, false);
         assert_eq!(clock.read(at(500), 100), at(600));
         clock.set_speed(10, at(600), 100);
-        for real in 101..=1_100 {
-            clock.read(at(600), real);
+        for real_us in 101..=1_100 {
+            clock.read(at(600), real_us);
         }
         assert_eq!(clock.read(at(600), 1_100), at(610));
         clock.set_speed(10_000, at(610), 1_100);
@@ -182,11 +184,11 @@ mod tests {
     #[test]
     fn long_gaps_and_lag_are_capped() {
         let mut clock = Clock::new(at(0), 0, false);
-        assert_eq!(clock.read(at(0), 3_600_000_000), at(GAP_US_MAX));
+        assert_eq!(clock.read(at(0), 3_600_000_000), at(MAX_GAP_US));
         for second in 3_600..3_700 {
             clock.read(at(0), second * 1_000_000);
         }
-        assert_eq!(clock.read(at(0), 3_700_000_000), at(BEHIND_US_MAX));
+        assert_eq!(clock.read(at(0), 3_700_000_000), at(MAX_LAG_US));
     }
 
     #[test]
@@ -197,7 +199,7 @@ mod tests {
         }
         assert_eq!(clock.target(), at(800_000));
         clock.set_running(false, at(0), 800_000);
-        assert_eq!(clock.target(), at(GAP_US_MAX));
+        assert_eq!(clock.target(), at(MAX_GAP_US));
     }
 
     #[test]
@@ -231,11 +233,11 @@ mod tests {
         let mut meter = Meter::default();
         assert_eq!(meter.permille(at(0), 0), 0);
         for step in 0..40_u64 {
-            meter.note(at(step * 100_000), step * 100_000);
+            meter.record(at(step * 100_000), step * 100_000);
         }
         for step in 0..40_u64 {
-            let (virt, real) = (at(4_000_000 + step * 50_000), 4_000_000 + step * 100_000);
-            meter.note(virt, real);
+            let (virt, real_us) = (at(4_000_000 + step * 50_000), 4_000_000 + step * 100_000);
+            meter.record(virt, real_us);
         }
         assert_eq!(meter.permille(at(6_000_000), 8_000_000), 500);
     }

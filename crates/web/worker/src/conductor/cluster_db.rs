@@ -17,14 +17,14 @@ use crate::{
 
 /// The version of this database's schema.
 const VERSION: u32 = 1;
-const CLUSTER: &str = "cluster";
-const RECORDING: &str = "recording";
-const TABLES: [&str; 2] = [CLUSTER, RECORDING];
-/// Key of the saved cluster in [`CLUSTER`].
-const SAVED: &str = "saved";
-/// Key of a tombstone in [`CLUSTER`]. It indicates that the cluster was deleted intentionally, so
-/// its stores' disks may be wiped.
-const TOMBSTONE: &str = "forgotten";
+const CLUSTER_TABLE: &str = "cluster";
+const RECORDING_TABLE: &str = "recording";
+const TABLES: [&str; 2] = [CLUSTER_TABLE, RECORDING_TABLE];
+/// Key of the saved cluster in [`CLUSTER_TABLE`].
+const SAVED_KEY: &str = "saved";
+/// Key of a tombstone in [`CLUSTER_TABLE`]. It indicates that the cluster was deleted
+/// intentionally, so its stores' disks may be wiped.
+const TOMBSTONE_KEY: &str = "forgotten";
 
 /// A chunk of the recording, keyed by segment and sequence number.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -75,9 +75,12 @@ impl ClusterDb {
 
     /// Loads the saved cluster, or returns `None` if there is none.
     pub(crate) async fn load(&self) -> Result<Option<SavedCluster>, OpenError> {
-        let row = self.row(SAVED).await.map_err(|error| OpenError::Browser {
-            reason: error.to_string(),
-        })?;
+        let row = self
+            .get_row(SAVED_KEY)
+            .await
+            .map_err(|error| OpenError::Browser {
+                reason: error.to_string(),
+            })?;
         if row.is_undefined() {
             return Ok(None);
         }
@@ -101,17 +104,17 @@ impl ClusterDb {
 
     /// Returns whether the cluster has a tombstone. Its disks may not have been wiped yet.
     pub(crate) async fn has_tombstone(&self) -> Result<bool, DiskError> {
-        Ok(!self.row(TOMBSTONE).await?.is_undefined())
+        Ok(!self.get_row(TOMBSTONE_KEY).await?.is_undefined())
     }
 
-    async fn row(&self, key: &str) -> Result<JsValue, DiskError> {
-        let transaction = self.database().read(&[CLUSTER])?;
+    async fn get_row(&self, key: &str) -> Result<JsValue, DiskError> {
+        let transaction = self.database().read(&[CLUSTER_TABLE])?;
         let request = transaction
-            .table(CLUSTER)?
+            .table(CLUSTER_TABLE)?
             .get(Query::Key(JsValue::from_str(key)))
-            .map_err(|error| refused(&error))?;
+            .map_err(|error| save_error(&error))?;
         transaction.end().await?;
-        request.result().map_err(|error| refused(&error))
+        request.result().map_err(|error| save_error(&error))
     }
 
     /// Saves the cluster and appends chunks to the recording in one transaction. Fails if a later
@@ -134,12 +137,12 @@ impl ClusterDb {
         chunks: &VecDeque<Chunk>,
     ) -> Result<(), DiskError> {
         let transaction = self.database().write(&TABLES, Durability::Relaxed)?;
-        let row = row_of(saved);
+        let row = encode_row(saved);
         let last = transaction
-            .table(CLUSTER)?
-            .get(Query::Key(JsValue::from_str(SAVED)))
-            .map_err(|error| refused(&error))?;
-        let last = last.await.map_err(|error| refused(&error))?;
+            .table(CLUSTER_TABLE)?
+            .get(Query::Key(JsValue::from_str(SAVED_KEY)))
+            .map_err(|error| save_error(&error))?;
+        let last = last.await.map_err(|error| save_error(&error))?;
         if last.and_then(|last| segment_of(&last)) > Some(saved.segment) {
             transaction.abort();
             return Err(DiskError::Refused {
@@ -149,10 +152,10 @@ impl ClusterDb {
         }
         transaction.issue(|| {
             transaction
-                .table(CLUSTER)?
-                .put(&row, Some(&JsValue::from_str(SAVED)))
-                .map_err(|error| refused(&error))?;
-            put_chunks(&transaction.table(RECORDING)?, chunks)
+                .table(CLUSTER_TABLE)?
+                .put(&row, Some(&JsValue::from_str(SAVED_KEY)))
+                .map_err(|error| save_error(&error))?;
+            put_chunks(&transaction.table(RECORDING_TABLE)?, chunks)
         })?;
         transaction.end().await
     }
@@ -163,23 +166,24 @@ impl ClusterDb {
         saved: &SavedCluster,
         run: &[Chunk],
     ) -> Result<(), DiskError> {
-        self.replace_all(Some((SAVED, &row_of(saved))), run).await
+        self.replace_all(Some((SAVED_KEY, &encode_row(saved))), run)
+            .await
     }
 
     /// Deletes the cluster and its recording.
-    pub(crate) async fn forget(&self) -> Result<(), DiskError> {
+    pub(crate) async fn mark_deleted(&self) -> Result<(), DiskError> {
         match self
-            .replace_all(Some((TOMBSTONE, &JsValue::TRUE)), &[])
+            .replace_all(Some((TOMBSTONE_KEY, &JsValue::TRUE)), &[])
             .await
         {
             // No space for the tombstone, so only delete. If the disks are not wiped now, the user
             // is asked about them later.
             Err(DiskError::Full) => self.replace_all(None, &[]).await,
-            ended => ended,
+            result => result,
         }
     }
 
-    /// Clears both tables, then writes `chunks` and an optional row of [`CLUSTER`].
+    /// Clears both tables, then writes `chunks` and an optional row of [`CLUSTER_TABLE`].
     async fn replace_all(
         &self,
         row: Option<(&str, &JsValue)>,
@@ -201,31 +205,31 @@ impl ClusterDb {
         transaction.issue(|| {
             for table in TABLES {
                 let cleared = transaction.table(table)?.clear();
-                cleared.map_err(|error| refused(&error))?;
+                cleared.map_err(|error| save_error(&error))?;
             }
-            put_chunks(&transaction.table(RECORDING)?, chunks)?;
+            put_chunks(&transaction.table(RECORDING_TABLE)?, chunks)?;
             let Some((key, value)) = row else {
                 return Ok(());
             };
             let put = transaction
-                .table(CLUSTER)?
+                .table(CLUSTER_TABLE)?
                 .put(value, Some(&JsValue::from_str(key)));
-            put.map(drop).map_err(|error| refused(&error))
+            put.map(drop).map_err(|error| save_error(&error))
         })?;
         transaction.end().await
     }
 
     /// Reads all segments of the recording, merged with the possibly unsaved chunks in `newest`.
     pub(super) async fn recording(&self, newest: &[Chunk]) -> Result<Vec<u8>, DiskError> {
-        let transaction = self.database().read(&[RECORDING])?;
-        let table = transaction.table(RECORDING)?;
+        let transaction = self.database().read(&[RECORDING_TABLE])?;
+        let table = transaction.table(RECORDING_TABLE)?;
         let keys = table.get_all_keys(None, None);
-        let keys = keys.map_err(|error| refused(&error))?;
+        let keys = keys.map_err(|error| save_error(&error))?;
         let values = table.get_all(None, None);
-        let values = values.map_err(|error| refused(&error))?;
+        let values = values.map_err(|error| save_error(&error))?;
         transaction.end().await?;
         let array = |result: Result<JsValue, idb::Error>| -> Result<Array, DiskError> {
-            Ok(result.map_err(|error| refused(&error))?.unchecked_into())
+            Ok(result.map_err(|error| save_error(&error))?.unchecked_into())
         };
         let (keys, values) = (array(keys.result())?, array(values.result())?);
         let mut chunks = SortedMap::new();
@@ -251,12 +255,12 @@ fn put_chunks<'a>(
     for chunk in chunks {
         let key = Array::of2(&JsValue::from(chunk.segment), &JsValue::from(chunk.n));
         let put = recording.put(&Uint8Array::from(chunk.bytes.as_ref()), Some(&key));
-        put.map_err(|error| refused(&error))?;
+        put.map_err(|error| save_error(&error))?;
     }
     Ok(())
 }
 
-fn row_of(saved: &SavedCluster) -> JsValue {
+fn encode_row(saved: &SavedCluster) -> JsValue {
     let row = js::object(&[
         ("segment", JsValue::from(saved.segment)),
         ("now_us", JsValue::from_f64(saved.now.get() as f64)),
@@ -281,6 +285,6 @@ fn bytes_of(row: &JsValue) -> Option<Vec<u8>> {
     Some(bytes.dyn_ref::<Uint8Array>()?.to_vec())
 }
 
-fn refused(error: &idb::Error) -> DiskError {
-    disk::refused("keep the cluster", error)
+fn save_error(error: &idb::Error) -> DiskError {
+    disk::to_disk_error("keep the cluster", error)
 }

@@ -20,11 +20,11 @@ use super::{ConductorWorker, PAGE, Phase, live::Live, open::ClusterHandle};
 use crate::disk::DiskError;
 
 /// Approximate maximum number of frames sent during the replay.
-const FRAMES: u64 = 200;
+const MAX_FRAMES: u64 = 200;
 /// Minimum interval between those frames, in virtual microseconds.
-const FRAMES_APART_US: u64 = 100_000;
+const MIN_FRAME_INTERVAL_US: u64 = 100_000;
 /// Interval at which the replay yields to handle page messages, in real microseconds.
-const TURN_US: u64 = 30_000;
+const YIELD_INTERVAL_US: u64 = 30_000;
 
 /// Resumes a cluster from `recording`. If the replay fails and there is no saved cluster to
 /// preserve, falls back to a new cluster with `settings`.
@@ -37,13 +37,13 @@ pub(super) fn open(
     spawn_local(async move {
         handle.notify_opened(false);
         match replay(&host, &recording).await {
-            Ok(run) if !host.is_over() => {
+            Ok(run) if !host.is_taken_over() => {
                 let mut live = Live::take_over(&host, Rc::clone(&handle), run);
                 if let Err(error) = live.replace_recording().await {
                     let reason = error.to_string();
-                    return host.shut(handle, OpenError::Browser { reason });
+                    return host.fail_open(handle, OpenError::Browser { reason });
                 }
-                if host.is_over() {
+                if host.is_taken_over() {
                     return;
                 }
                 host.go_live(live);
@@ -51,7 +51,9 @@ pub(super) fn open(
             }
             Ok(_) => {}
             // Do not fall back: a new cluster would overwrite the saved one.
-            Err(reason) if handle.db.is_some() => host.shut(handle, OpenError::Corrupt { reason }),
+            Err(reason) if handle.db.is_some() => {
+                host.fail_open(handle, OpenError::Corrupt { reason })
+            }
             Err(reason) => {
                 host.recording.take();
                 host.create(handle, settings).await;
@@ -67,25 +69,25 @@ async fn replay(host: &ConductorWorker, recording: &[u8]) -> Result<Continued<Se
     let run = Continuation::new(recording, RULE_REGISTRIES);
     let mut run = run.map_err(|error| error.to_string())?;
     let (begin, end) = run.progress();
-    let apart = (end.since(begin) / FRAMES).max(FRAMES_APART_US);
-    let mut turn_us = port::real_us();
+    let interval = (end.since(begin) / MAX_FRAMES).max(MIN_FRAME_INTERVAL_US);
+    let mut last_yield_us = port::real_us();
     loop {
         let now = run.progress().0;
         // Send a frame at each action: the page learns of starts and crashes only from frames.
         let action = run.next_action().map(|at| at.max(now.plus(1)));
-        let next = now.plus(apart);
+        let next = now.plus(interval);
         let next = action.map_or(next, |action| next.min(action));
         run = run.advance(next).map_err(|error| error.to_string())?;
         if run.progress().0 >= end {
             return Ok(run.finish());
         }
         PAGE.send(&FromConductor::Frame(Box::new(run.frame())));
-        if port::real_us() >= turn_us + TURN_US {
+        if port::real_us() >= last_yield_us + YIELD_INTERVAL_US {
             TimeoutFuture::new(0).await;
             if host.has_received(&ToConductor::EndReplay) {
                 return Err("it was canceled".to_owned());
             }
-            turn_us = port::real_us();
+            last_yield_us = port::real_us();
         }
     }
 }
@@ -95,7 +97,7 @@ impl ConductorWorker {
     fn has_received(&self, message: &ToConductor) -> bool {
         match &*self.phase.borrow() {
             Phase::Opening(backlog) => backlog.contains(message),
-            Phase::Waiting | Phase::Shut(_) | Phase::Live(_) | Phase::Over => false,
+            Phase::Waiting | Phase::Failed(_) | Phase::Live(_) | Phase::TakenOver => false,
         }
     }
 }
@@ -109,14 +111,14 @@ impl Live {
     ) -> Self {
         let mut live = Self::new(Rc::downgrade(host), handle, run.conductor);
         live.run(Run::Pause);
-        live.autosave.begin_after(run.earlier);
+        live.autosave.prepend_segments(run.earlier);
         live.memory = run.host;
         live
     }
 
     /// Rewrites a branch's saved recording, because the replay changed its chunk boundaries.
     async fn replace_recording(&mut self) -> Result<(), DiskError> {
-        let Some(db) = self.handle.saves_to().cloned() else {
+        let Some(db) = self.handle.save_target().cloned() else {
             return Ok(());
         };
         self.flush_chunk();

@@ -12,7 +12,7 @@ use types::{
 };
 use wasm_bindgen_futures::spawn_local;
 
-use super::{live::Live, notice};
+use super::{live::Live, send_notice};
 use crate::{
     disk::{Disk, DiskError},
     locks,
@@ -20,13 +20,13 @@ use crate::{
 };
 
 /// Retry delay after a failed operation, in milliseconds.
-const RETRY_MS: u32 = 500;
+const RETRY_DELAY_MS: u32 = 500;
 
 /// A fault to inject into a disk.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum DiskFault {
     /// Flips one bit. The number selects the row and the bit.
-    Spoil(u64),
+    FlipBit(u64),
     /// Removes every row.
     Wipe,
 }
@@ -50,7 +50,7 @@ struct DiskWork {
 
 impl DiskFaults {
     /// Defers a store's start if its disk has pending faults. Returns whether it was deferred.
-    pub(super) fn delays_start(
+    pub(super) fn defer_start(
         &mut self,
         store: StoreId,
         incarnation: Incarnation,
@@ -74,7 +74,10 @@ impl DiskFaults {
 
 impl Live {
     /// Installs in-memory copies of the saved disks. Used when browser storage is full.
-    pub(super) fn take_copies(&mut self, copies: SortedMap<StoreId, Result<MemoryDisk, Stop>>) {
+    pub(super) fn install_disk_copies(
+        &mut self,
+        copies: SortedMap<StoreId, Result<MemoryDisk, Stop>>,
+    ) {
         for (store, copy) in copies {
             match copy {
                 Ok(disk) => self.memory.insert_disk(store, disk),
@@ -100,14 +103,14 @@ impl Live {
         self.disk_faults.work.entry(replacement).or_default().jobs += 1;
         let (host, cluster) = (self.host.clone(), self.handle.cluster.clone());
         spawn_local(async move {
-            while let Err(error) = carry_out(&cluster, store, replacement, fault).await {
+            while let Err(error) = apply_fault(&cluster, store, replacement, fault).await {
                 let reason = error.to_string();
                 // The disk is already unreadable, so there is no need to retry.
                 if error.into_stop().is_some() {
                     break;
                 }
-                notice(Notice::DiskRefused { store, reason });
-                TimeoutFuture::new(RETRY_MS).await;
+                send_notice(Notice::DiskRefused { store, reason });
+                TimeoutFuture::new(RETRY_DELAY_MS).await;
             }
             if let Some(host) = host.upgrade() {
                 host.with_live(|live| live.disk_fault_done(replacement));
@@ -131,7 +134,7 @@ impl Live {
 }
 
 /// Applies a fault while holding the store's lock, so that the old worker can no longer write.
-async fn carry_out(
+async fn apply_fault(
     cluster: &ClusterName,
     store: StoreId,
     replacement: StoreId,
@@ -140,7 +143,7 @@ async fn carry_out(
     let name = locks::store_name(cluster, store);
     let _lock = lock_disk(&name).await?;
     match fault {
-        DiskFault::Spoil(nth) => {
+        DiskFault::FlipBit(nth) => {
             // Do not create a missing disk: the store must not start from an empty one.
             let disk = Disk::upgrade(&name).await?;
             let Some(row) = with_flipped_bit(&disk.load().await?, nth) else {

@@ -13,8 +13,8 @@ use gloo_timers::callback::Timeout;
 use mutants::RULE_REGISTRIES;
 use protocol::{DiskKind, FromConductor, Hook, Notice, Run, ToConductor};
 use types::{
-    action::{Acted, Action, Misuse},
-    frame::{ARRIVED_SHOWN, FactFrame, MessageFrame, Owed, Pace},
+    action::{Action, ActionOutcome, Misuse},
+    frame::{FactFrame, MAX_FRAME_ARRIVALS, MessageFrame, Pace, PendingIo},
     id::{Incarnation, StoreId},
     io::Stop,
     sorted::{SortedMap, SortedSet},
@@ -27,46 +27,46 @@ use super::{
     autosave::Autosave,
     clock::{Clock, Meter},
     disk_faults::{DiskFault, DiskFaults},
-    hook_of, notice,
     open::ClusterHandle,
     queries::PendingQueries,
     replay_worker::ReplayWorker,
     runs,
-    script::{Followed, Scripts},
+    script::{ScriptProgress, Scripts},
+    send_notice, to_store_message,
 };
 use crate::wire::{FromReplay, FromStore, Open, StoreDisk, ToReplay, ToStore};
 
 /// Time after which an unresponsive store or disk is marked late, in real microseconds.
-const LATE_US: u64 = 100_000;
+const STORE_TIMEOUT_US: u64 = 100_000;
 /// The longer timeout used while the cluster opens. Nothing else is running yet, and a late start
 /// would change the run for a given seed.
-const OPENING_LATE_US: u64 = 3_000_000;
-/// Length of a beat, in real microseconds. Events are batched at the end of each beat and share one
+const STARTUP_TIMEOUT_US: u64 = 3_000_000;
+/// Length of a batch, in real microseconds. Its events run together at its end and share one
 /// frame, because a wakeup costs more than the events themselves.
-const BEAT_US: u64 = 30_000;
-/// Extra beat length while the page is still playing the last frame, in real microseconds. The page
-/// requests the next frame after 145 ms, roughly `BEAT_US + UNSEEN_US`.
-const UNSEEN_US: u64 = 120_000;
-/// Replaces [`BEAT_US`] while the page is hidden.
-const HIDDEN_BEAT_US: u64 = 1_000_000;
+const BATCH_US: u64 = 30_000;
+/// Extra batch length while the page is still playing the last frame, in real microseconds. The
+/// page requests the next frame after 145 ms, roughly `BATCH_US + BATCH_EXTRA_US`.
+const BATCH_EXTRA_US: u64 = 120_000;
+/// Replaces [`BATCH_US`] while the page is hidden.
+const HIDDEN_BATCH_US: u64 = 1_000_000;
 /// Inactivity period after which an idle cluster on a hidden page is suspended, in virtual
 /// microseconds.
 const IDLE_TIMEOUT_US: u64 = 10_000_000;
 /// Minimum interval between frames, in real microseconds.
-const FRAMES_APART_US: u64 = 15_000;
+const FRAME_INTERVAL_US: u64 = 15_000;
 /// Minimum interval between frames while rounds run back to back. Waiting longer lets the frame
 /// show a quieter state.
-const BUSY_FRAMES_APART_US: u64 = 2 * BEAT_US;
+const BUSY_FRAME_INTERVAL_US: u64 = 2 * BATCH_US;
 /// Minimum intervals between frames on a hidden page: normally, and when the next frame is close to
 /// its capacity.
-const HIDDEN_FRAMES_APART_US: u64 = 5_000_000;
-const HIDDEN_BUSY_FRAMES_APART_US: u64 = 1_000_000;
+const HIDDEN_FRAME_INTERVAL_US: u64 = 5_000_000;
+const HIDDEN_BUSY_FRAME_INTERVAL_US: u64 = 1_000_000;
 /// Delay before the page shows what is blocking the clock, in real microseconds.
-const HELD_SHOWN_US: u64 = 10_000;
+const STALL_NOTICE_US: u64 = 10_000;
 /// How long a simulated cluster runs before yielding to handle page messages, in real microseconds.
 /// Its stores respond synchronously, so it would otherwise never yield.
-const SIMULATED_TURNS_US: u64 = 30_000;
-const OPENING_SHOWN_US: u64 = 1_000_000;
+const YIELD_INTERVAL_US: u64 = 30_000;
+const STARTUP_STALL_NOTICE_US: u64 = 1_000_000;
 
 /// A running cluster.
 pub(super) struct Live {
@@ -83,20 +83,20 @@ pub(super) struct Live {
     pub(super) memory: MemoryHost<Server>,
     pub(super) disk_faults: DiskFaults,
     /// Writers that have run out of browser storage: stores, or the cluster itself (`None`).
-    pub(super) starved: SortedSet<Option<StoreId>>,
+    pub(super) full_writers: SortedSet<Option<StoreId>>,
     pub(super) clock: Clock,
     meter: Meter,
     /// Number of pending single-step requests.
     steps: u32,
     /// The responses that block the clock, and when each wait began, in real microseconds.
-    waits: SortedMap<Owed, u64>,
+    waits: SortedMap<PendingIo, u64>,
     frames: Frames,
     /// Time of the last action, or of the last store activity other than a heartbeat.
-    news_at: VirtualTime,
+    last_activity_at: VirtualTime,
     /// When the next event is due, if known.
     next_at: Option<VirtualTime>,
-    /// Earliest time of the next beat, in real microseconds.
-    beat_us: u64,
+    /// Earliest time of the next batch, in real microseconds.
+    next_batch_us: u64,
     /// Whether the stores run in this worker.
     pub(super) is_simulated: bool,
     pub(super) scripts: Scripts,
@@ -113,13 +113,13 @@ pub(super) struct Live {
 #[derive(Debug)]
 struct Frames {
     /// Whether the page is visible.
-    seen: bool,
+    visible: bool,
     /// Whether the page has processed the last frame.
     credit: bool,
     /// Whether anything has changed since the last frame.
     stale: bool,
     /// When the last frame was sent, in real microseconds.
-    left_us: Option<u64>,
+    sent_us: Option<u64>,
 }
 
 impl Live {
@@ -145,20 +145,20 @@ impl Live {
             is_violated: false,
             memory: MemoryHost::new(RULE_REGISTRIES),
             disk_faults: DiskFaults::default(),
-            starved: SortedSet::new(),
+            full_writers: SortedSet::new(),
             clock,
             meter: Meter::default(),
             steps: 0,
             waits: SortedMap::new(),
             frames: Frames {
-                seen: true,
+                visible: true,
                 credit: true,
                 stale: true,
-                left_us: None,
+                sent_us: None,
             },
-            news_at: VirtualTime::ZERO,
+            last_activity_at: VirtualTime::ZERO,
             next_at: None,
-            beat_us: 0,
+            next_batch_us: 0,
             is_simulated,
             scripts: Scripts::default(),
             facts: Vec::new(),
@@ -175,7 +175,7 @@ impl Live {
     /// Starts the stores that should be up. No events run until [`Live::drive`] is called.
     pub(super) fn begin(&mut self) {
         let effects = self.conductor.begin();
-        self.carry_out(effects);
+        self.apply_effects(effects);
         if let Some(host) = self.host.upgrade() {
             host.pool.borrow_mut().terminate_spares();
         }
@@ -184,20 +184,20 @@ impl Live {
     /// Handles a message from the page.
     pub(super) fn on_message(&mut self, message: ToConductor) {
         match message {
-            ToConductor::Act { ask, action } => self.act(ask, action),
+            ToConductor::Act { id, action } => self.act(id, action),
             ToConductor::Run(run) => self.run(run),
-            ToConductor::Query { ask, query } => self.ask(ask, query),
-            ToConductor::Replay { ask, job } => self.replay.want(ask, job),
-            ToConductor::EndReplay => self.replay.end("it was canceled"),
-            ToConductor::Watch { ask, run } => self.replay.open(ask, run),
+            ToConductor::Query { id, query } => self.on_query(id, query),
+            ToConductor::Replay { id, job } => self.replay.enqueue(id, job),
+            ToConductor::EndReplay => self.replay.terminate("it was canceled"),
+            ToConductor::Watch { id, run } => self.replay.open(id, run),
             ToConductor::EndWatch => self.replay.end_watch(),
-            ToConductor::Delete(cluster) => self.show_storage(Some(cluster)),
+            ToConductor::Delete(cluster) => self.report_storage(Some(cluster)),
             ToConductor::Hook(Hook::BusyReplay { ms }) => {
                 self.replay.send(&ToReplay::BusyLoop { ms });
             }
             ToConductor::Hook(Hook::PanicReplay) => self.replay.send(&ToReplay::Panic),
             ToConductor::Credit => self.frames.credit = true,
-            ToConductor::Seen(seen) => self.set_visible(seen),
+            ToConductor::Visible(visible) => self.set_visible(visible),
             ToConductor::Script {
                 lines,
                 sequel,
@@ -209,60 +209,60 @@ impl Live {
                 self.frames.stale = true;
             }
             ToConductor::Hook(hook) => {
-                if let Some((store, message)) = hook_of(hook) {
+                if let Some((store, message)) = to_store_message(hook) {
                     self.send(store, &message);
                 }
             }
-            ToConductor::Open { .. } => notice(Notice::Refused {
+            ToConductor::Open { .. } => send_notice(Notice::Refused {
                 reason: "a cluster is already open".to_owned(),
             }),
-            ToConductor::Renew { .. } => unreachable!("renewing ends this cluster first"),
+            ToConductor::Reset { .. } => unreachable!("Reset is handled by the caller"),
         }
         self.drive();
     }
 
-    fn act(&mut self, ask: protocol::AskId, action: Action) {
+    fn act(&mut self, id: protocol::RequestId, action: Action) {
         // A user action takes over from the script.
-        self.leave_script();
-        let result = self.carry_out_action(action);
-        self.autosave.want();
+        self.cancel_script();
+        let result = self.execute_action(action);
+        self.autosave.request();
         self.frames.stale = true;
-        // The action takes effect now, not at the end of this beat.
-        self.beat_us = 0;
-        PAGE.send(&FromConductor::Acted { ask, result });
+        // The action takes effect now, not at the end of this batch.
+        self.next_batch_us = 0;
+        PAGE.send(&FromConductor::Acted { id, result });
     }
 
-    pub(super) fn carry_out_action(&mut self, action: Action) -> Result<Acted, Misuse> {
+    pub(super) fn execute_action(&mut self, action: Action) -> Result<ActionOutcome, Misuse> {
         let known = check_rules::<Server>(&RULE_REGISTRIES, &action);
         let result = known.and_then(|()| self.conductor.act(action));
         // Count the action as activity, because its effects may be delayed.
-        self.news_at = self.conductor.now();
+        self.last_activity_at = self.conductor.now();
         let effects = self.conductor.take_effects();
-        self.carry_out(effects);
+        self.apply_effects(effects);
         result
     }
 
     /// Handles a change in page visibility.
-    fn set_visible(&mut self, seen: bool) {
-        let real = port::real_us();
-        self.frames.seen = seen;
+    fn set_visible(&mut self, visible: bool) {
+        let real_us = port::real_us();
+        self.frames.visible = visible;
         if self.clock.is_running() {
             // Run the events deferred while the page was hidden, so that the next frame shows their
             // result.
-            self.begin_beat(real);
-            self.frames.left_us = Some(real);
+            self.begin_batch(real_us);
+            self.frames.sent_us = Some(real_us);
         }
-        self.clock.set_hidden(!seen);
-        if !seen {
+        self.clock.set_hidden(!visible);
+        if !visible {
             // Save now, because a hidden page may be closed at any time.
-            self.autosave.want();
+            self.autosave.request();
         }
     }
 
     pub(super) fn run(&mut self, run: Run) {
-        let (now, real) = (self.conductor.now(), port::real_us());
+        let (now, real_us) = (self.conductor.now(), port::real_us());
         match run {
-            Run::Speed(permille) => self.clock.set_speed(permille, now, real),
+            Run::Speed(permille) => self.clock.set_speed(permille, now, real_us),
             Run::Step => self.steps += u32::from(!self.clock.is_running()),
             Run::Play | Run::Pause | Run::Until(_) => {}
         }
@@ -271,12 +271,12 @@ impl Live {
                 Run::Until(until) => Some(until),
                 Run::Play | Run::Pause | Run::Step | Run::Speed(_) => None,
             });
-            self.clock.set_running(running, now, real);
+            self.clock.set_running(running, now, real_us);
             self.meter.clear();
             self.steps = 0;
             // Nothing blocks a paused clock.
             self.waits.clear();
-            self.autosave.want();
+            self.autosave.request();
         }
         self.frames.stale = true;
     }
@@ -300,7 +300,7 @@ impl Live {
         self.queries.fail_for_store(store);
         self.memory.crash(store);
         self.disk_faults.cancel_start(store);
-        self.note_storage(Some(store), false);
+        self.set_storage_full(Some(store), false);
     }
 
     /// Handles a message from a store's worker.
@@ -309,26 +309,26 @@ impl Live {
             FromStore::Report(report) => self.deliver(store, report),
             FromStore::Durable(cycle) => {
                 self.conductor.disk_done(store, cycle);
-                self.note_storage(Some(store), false);
+                self.set_storage_full(Some(store), false);
             }
-            FromStore::StorageFull => self.note_storage(Some(store), true),
-            FromStore::DiskRefused { reason } => notice(Notice::DiskRefused { store, reason }),
+            FromStore::StorageFull => self.set_storage_full(Some(store), true),
+            FromStore::DiskRefused { reason } => send_notice(Notice::DiskRefused { store, reason }),
             FromStore::Ended(stop) => self.on_store_died(store, stop),
-            FromStore::View(question, view) => self.queries.view(question, view),
-            FromStore::Hash(question, hash) => self.queries.hash(question, hash),
+            FromStore::View(question, view) => self.queries.on_view(question, view),
+            FromStore::Hash(question, hash) => self.queries.on_hash(question, hash),
         }
         self.drive();
     }
 
     fn deliver(&mut self, store: StoreId, report: Report) {
         // Timer resets do not count as activity, because every heartbeat causes one.
-        let is_news = |fact: &Fact| !matches!(fact.body, FactBody::TimerReset { .. });
-        if matches!(&report, Report::Answer(output) if output.facts.iter().any(is_news)) {
-            self.news_at = self.conductor.now();
+        let is_activity = |fact: &Fact| !matches!(fact.body, FactBody::TimerReset { .. });
+        if matches!(&report, Report::Output(output) if output.facts.iter().any(is_activity)) {
+            self.last_activity_at = self.conductor.now();
         }
         let stop = self.memory.deliver(&mut self.conductor, store, report);
         let effects = self.conductor.take_effects();
-        self.carry_out(effects);
+        self.apply_effects(effects);
         if let Some(stop) = stop {
             self.on_store_stopped(store, stop);
         }
@@ -336,7 +336,7 @@ impl Live {
     }
 
     fn on_store_died(&mut self, store: StoreId, stop: Stop) {
-        self.conductor.died(store, stop.clone());
+        self.conductor.on_process_exit(store, stop.clone());
         self.on_store_stopped(store, stop);
     }
 
@@ -344,13 +344,13 @@ impl Live {
     fn on_store_stopped(&mut self, store: StoreId, stop: Stop) {
         self.terminate(store);
         let effects = self.conductor.take_effects();
-        self.carry_out(effects);
-        self.autosave.want();
+        self.apply_effects(effects);
+        self.autosave.request();
         self.frames.stale = true;
-        notice(Notice::StoreStopped { store, stop });
+        send_notice(Notice::StoreStopped { store, stop });
     }
 
-    pub(super) fn carry_out(&mut self, effects: Vec<HostEffect>) {
+    pub(super) fn apply_effects(&mut self, effects: Vec<HostEffect>) {
         for effect in effects {
             match effect {
                 HostEffect::Crash { store } => self.terminate(store),
@@ -367,7 +367,7 @@ impl Live {
                     self.send(store, &ToStore::Fill(full));
                 }
                 HostEffect::Corrupt { store, nth } => {
-                    self.inject_disk_fault(store, store, DiskFault::Spoil(nth));
+                    self.inject_disk_fault(store, store, DiskFault::FlipBit(nth));
                 }
                 HostEffect::Wipe { store, replacement } => {
                     self.inject_disk_fault(store, replacement, DiskFault::Wipe);
@@ -381,7 +381,7 @@ impl Live {
     pub(super) fn load(&mut self, store: StoreId, incarnation: Incarnation, wants_image: bool) {
         if self
             .disk_faults
-            .delays_start(store, incarnation, wants_image)
+            .defer_start(store, incarnation, wants_image)
         {
             return;
         }
@@ -422,20 +422,20 @@ impl Live {
 
     /// Does all work that is ready, then sets the timer for the next wakeup.
     pub(super) fn drive(&mut self) {
-        let real = port::real_us();
-        self.queries.expire(real);
-        if self.is_advancing() && real >= self.beat_us {
-            self.begin_beat(real);
+        let real_us = port::real_us();
+        self.queries.expire(real_us);
+        if self.is_advancing() && real_us >= self.next_batch_us {
+            self.begin_batch(real_us);
         }
         self.is_busy = false;
-        while !self.is_busy && self.turn(real) {
+        while !self.is_busy && self.poll_once(real_us) {
             // Yield only between rounds. An action between two answers would make the run depend on
             // real time in a way that the recording does not capture.
             let can_yield = self.is_simulated && !self.conductor.is_round_open();
-            self.is_busy = can_yield && port::real_us() >= real + SIMULATED_TURNS_US;
+            self.is_busy = can_yield && port::real_us() >= real_us + YIELD_INTERVAL_US;
         }
-        self.show(real, FRAMES_APART_US);
-        self.set_timer(real);
+        self.send_frame(real_us, FRAME_INTERVAL_US);
+        self.set_timer(real_us);
     }
 
     /// Schedules a call to `drive` after already queued messages have been handled.
@@ -444,51 +444,53 @@ impl Live {
         self.set_timer(port::real_us());
     }
 
-    fn begin_beat(&mut self, real: u64) {
+    fn begin_batch(&mut self, real_us: u64) {
         let now = self.conductor.now();
-        self.clock.read(now, real);
-        self.meter.note(now, real);
-        let beat = if self.frames.seen {
-            BEAT_US
+        self.clock.read(now, real_us);
+        self.meter.record(now, real_us);
+        let batch = if self.frames.visible {
+            BATCH_US
         } else {
-            HIDDEN_BEAT_US
+            HIDDEN_BATCH_US
         };
-        self.beat_us = real + beat;
+        self.next_batch_us = real_us + batch;
         self.frames.stale = true;
     }
 
     /// Does one unit of work. Returns whether more may be ready immediately.
-    fn turn(&mut self, real: u64) -> bool {
+    fn poll_once(&mut self, real_us: u64) -> bool {
         if let Some((store, report)) = self.memory.next_report() {
             self.deliver(store, report);
             return true;
         }
         if self.conductor.is_round_open() {
-            let owed = self.conductor.pending_outputs();
-            return self.wait_for(owed, real);
+            let pending = self.conductor.pending_outputs();
+            return self.wait_for(pending, real_us);
         }
         self.forward_history();
-        if self.clock.is_running() && self.frames.seen {
-            self.replay.follow(real);
+        if self.clock.is_running() && self.frames.visible {
+            self.replay.follow(real_us);
         }
-        self.serve_replay();
+        self.dispatch_replay_jobs();
         // Save and send frames here, because under load a round is almost always open elsewhere.
-        self.save(real);
-        self.show(real, BUSY_FRAMES_APART_US);
+        self.save(real_us);
+        self.send_frame(real_us, BUSY_FRAME_INTERVAL_US);
         // Hashes must describe a single state, so start no round until all have arrived.
-        if self.ask_for_hashes(real) {
+        if self.poll_hashes(real_us) {
             return false;
         }
-        let next = match self.follow_script() {
-            Followed::Acted => return true,
-            Followed::Until(until) => self.conductor.next(until),
-            Followed::None if self.clock.is_running() => self.conductor.next(self.clock.target()),
-            Followed::None if self.steps > 0 => self.conductor.step_one(),
+        let next = match self.advance_script() {
+            ScriptProgress::Acted => return true,
+            ScriptProgress::Until(until) => self.conductor.next(until),
+            ScriptProgress::None if self.clock.is_running() => {
+                self.conductor.next(self.clock.target())
+            }
+            ScriptProgress::None if self.steps > 0 => self.conductor.step_one(),
             // A resumed cluster starts its stores even while paused, so that they can be inspected.
-            Followed::None if self.conductor.is_restarting() => self
+            ScriptProgress::None if self.conductor.is_restarting() => self
                 .conductor
                 .next(self.conductor.next_at().unwrap_or_default()),
-            Followed::None => {
+            ScriptProgress::None => {
                 // Clear waits left over from the last round before the pause.
                 self.waits.clear();
                 self.next_at = None;
@@ -500,7 +502,7 @@ impl Live {
                 self.dispatch(round);
                 true
             }
-            Next::Held(owed) => self.wait_for(owed, real),
+            Next::Held(pending) => self.wait_for(pending, real_us),
             Next::Idle { next_at } => {
                 self.next_at = next_at;
                 self.steps = 0;
@@ -523,7 +525,7 @@ impl Live {
     /// Forwards the client history to the replay worker. On an invariant violation, pauses virtual
     /// time and notifies the page.
     fn forward_history(&mut self) {
-        self.replay.watch(self.conductor.take_history());
+        self.replay.append_history(self.conductor.take_history());
         if self.conductor.take_reached() {
             self.run(Run::Pause);
         }
@@ -541,7 +543,7 @@ impl Live {
         self.waits.clear();
         self.frames.stale = true;
         let effects = self.conductor.take_effects();
-        self.carry_out(effects);
+        self.apply_effects(effects);
         let boots = |request: &StoreRequest| matches!(request, StoreRequest::Boot { .. });
         // The user is waiting for the store to boot, so send a frame as soon as it is up.
         self.frames.credit |= round.deliveries.iter().any(|it| boots(&it.request));
@@ -553,7 +555,7 @@ impl Live {
             assert_eq!(
                 self.incarnation(store),
                 Some(delivery.incarnation),
-                "the worker of {store} is of another life"
+                "wrong incarnation for {store}"
             );
             let call = match self.conductor.crashes_at_vote(store) {
                 true => ToStore::CallAndCrashAtVote,
@@ -565,23 +567,23 @@ impl Live {
 
     /// Records which responses block the clock and marks overdue ones as late. Returns whether any
     /// were marked.
-    fn wait_for(&mut self, owed: Vec<Owed>, real: u64) -> bool {
-        let owed: SortedSet<Owed> = owed.into_iter().collect();
-        self.waits.retain(|wait, _| owed.contains(wait));
-        for wait in owed {
-            self.waits.entry(wait).or_insert(real);
+    fn wait_for(&mut self, pending: Vec<PendingIo>, real_us: u64) -> bool {
+        let pending: SortedSet<PendingIo> = pending.into_iter().collect();
+        self.waits.retain(|wait, _| pending.contains(wait));
+        for wait in pending {
+            self.waits.entry(wait).or_insert(real_us);
         }
         let timeout_us = self.timeout_us();
-        let due = |since: &u64| real.saturating_sub(*since) >= timeout_us;
+        let due = |since: &u64| real_us.saturating_sub(*since) >= timeout_us;
         let late = self.waits.iter().filter(|(_, since)| due(since));
-        let late: Vec<Owed> = late.map(|(owed, _)| *owed).collect();
-        for owed in &late {
-            self.waits.remove(owed);
-            report_late(&mut self.conductor, *owed);
+        let late: Vec<PendingIo> = late.map(|(pending, _)| *pending).collect();
+        for pending in &late {
+            self.waits.remove(pending);
+            report_late(&mut self.conductor, *pending);
             self.frames.stale = true;
         }
         let effects = self.conductor.take_effects();
-        self.carry_out(effects);
+        self.apply_effects(effects);
         !late.is_empty()
     }
 
@@ -591,83 +593,86 @@ impl Live {
             // Simulated stores respond synchronously, so waiting longer cannot help.
             0
         } else if self.conductor.event().seq == 0 {
-            OPENING_LATE_US
+            STARTUP_TIMEOUT_US
         } else {
-            LATE_US
+            STORE_TIMEOUT_US
         }
     }
 
-    /// Sends a frame if the state has changed and `apart_us` has elapsed since the last one.
-    fn show(&mut self, real: u64, apart_us: u64) {
-        if self.show_at(apart_us).is_none_or(|at| real < at) {
+    /// Sends a frame if the state has changed and `interval_us` has elapsed since the last one.
+    fn send_frame(&mut self, real_us: u64, interval_us: u64) {
+        if self
+            .next_frame_at(interval_us)
+            .is_none_or(|at| real_us < at)
+        {
             return;
         }
         self.frames.credit = false;
         self.frames.stale = false;
-        self.frames.left_us = Some(real);
+        self.frames.sent_us = Some(real_us);
         let mut frame = self.conductor.frame();
         frame.facts.splice(..0, self.facts.drain(..));
         frame.arrived.splice(..0, self.arrived.drain(..));
-        let too_many = frame.arrived.len().saturating_sub(ARRIVED_SHOWN);
+        let too_many = frame.arrived.len().saturating_sub(MAX_FRAME_ARRIVALS);
         frame.arrived.drain(..too_many);
-        frame.pace = self.pace(real);
+        frame.pace = self.pace(real_us);
         frame.checks.history = self.replay.check();
         PAGE.send(&FromConductor::Frame(Box::new(frame)));
     }
 
     /// Sends a frame now, even if the page has not processed the last one.
-    pub(super) fn show_at_once(&mut self) {
+    pub(super) fn send_frame_now(&mut self) {
         (self.frames.credit, self.frames.stale) = (true, true);
-        self.frames.left_us = None;
-        self.show(port::real_us(), 0);
+        self.frames.sent_us = None;
+        self.send_frame(port::real_us(), 0);
     }
 
     /// Returns when the next frame may be sent, in real microseconds, or `None` if nothing has
     /// changed or the page has not processed the last frame. An open round gets a short time to
     /// close.
-    fn show_at(&self, apart_us: u64) -> Option<u64> {
+    fn next_frame_at(&self, interval_us: u64) -> Option<u64> {
         let frames = &self.frames;
         let round = self.conductor.is_round_open();
         // Simulated rounds close quickly, and during the first one the stores are still starting.
         if !(frames.credit && frames.stale) || self.is_simulated && round {
             return None;
         }
-        let apart_us = if frames.seen {
-            apart_us
+        let interval_us = if frames.visible {
+            interval_us
         } else if self.conductor.is_frame_half_full() {
-            HIDDEN_BUSY_FRAMES_APART_US
+            HIDDEN_BUSY_FRAME_INTERVAL_US
         } else {
-            HIDDEN_FRAMES_APART_US
+            HIDDEN_FRAME_INTERVAL_US
         };
-        let next = frames.left_us.map_or(0, |left| left + apart_us);
+        let next = frames.sent_us.map_or(0, |left| left + interval_us);
         let since = self.waits.values().min().filter(|_| round);
-        Some(since.map_or(next, |since| next.max(since + HELD_SHOWN_US)))
+        Some(since.map_or(next, |since| next.max(since + STALL_NOTICE_US)))
     }
 
-    fn pace(&self, real: u64) -> Pace {
+    fn pace(&self, real_us: u64) -> Pace {
         let running = self.clock.is_running();
         let held = self.waits.iter().min_by_key(|(_, since)| **since);
         // While a cluster opens, loading disks is normal and not shown as a delay.
         let is_opening = self.conductor.event().seq == 0;
         let shown_us = if is_opening {
-            OPENING_SHOWN_US
+            STARTUP_STALL_NOTICE_US
         } else {
-            HELD_SHOWN_US
+            STALL_NOTICE_US
         };
-        let held = held.filter(|(_, since)| real.saturating_sub(**since) >= shown_us);
-        let reached = self.meter.permille(self.conductor.now(), real);
+        let held = held.filter(|(_, since)| real_us.saturating_sub(**since) >= shown_us);
+        let reached = self.meter.permille(self.conductor.now(), real_us);
         Pace {
             running,
-            asked_permille: self.clock.permille(),
-            reached_permille: if running { reached } else { 0 },
-            real_ms: real / 1_000,
-            held_by: held.map(|(owed, _)| *owed),
+            requested_permille: self.clock.permille(),
+            actual_permille: if running { reached } else { 0 },
+            real_ms: real_us / 1_000,
+            held_by: held.map(|(pending, _)| *pending),
         }
     }
 
     /// Sets the wakeup timer. An existing earlier timer is kept, because one spurious wakeup is
     /// cheaper than resetting the timer after every response.
-    fn set_timer(&mut self, real: u64) {
+    fn set_timer(&mut self, real_us: u64) {
         let Some(wake) = self.next_wake() else {
             self.timer = None;
             return;
@@ -675,7 +680,7 @@ impl Live {
         if self.timer.as_ref().is_some_and(|(at, _)| *at <= wake) {
             return;
         }
-        let us = wake.saturating_sub(real);
+        let us = wake.saturating_sub(real_us);
         let ms = u32::try_from(us.div_ceil(1_000)).unwrap_or(u32::MAX);
         let host = self.host.clone();
         let timeout = Timeout::new(ms, move || {
@@ -698,21 +703,23 @@ impl Live {
         let timeout_us = self.timeout_us();
         let late = self.waits.values().min().map(|since| since + timeout_us);
         let between = !self.conductor.is_round_open();
-        let saving = self.autosave.deadline(self.is_advancing(), self.is_seen());
+        let saving = self
+            .autosave
+            .deadline(self.is_advancing(), self.is_visible());
         let next = self.next_at.map(|at| self.clock.due_us(at));
-        let shown = self.frames.seen && self.frames.credit;
-        let beat = if shown {
-            Some(self.beat_us)
+        let wants_frame = self.frames.visible && self.frames.credit;
+        let batch = if wants_frame {
+            Some(self.next_batch_us)
         } else {
-            next.map(|at| at.max(self.beat_us + UNSEEN_US))
+            next.map(|at| at.max(self.next_batch_us + BATCH_EXTRA_US))
         };
-        let passes = self.is_advancing() && self.waits.is_empty();
+        let is_ticking = self.is_advancing() && self.waits.is_empty();
         let wakes = [
             self.queries.deadline(),
             late,
             saving.filter(|_| between),
-            beat.filter(|_| passes),
-            self.show_at(FRAMES_APART_US),
+            batch.filter(|_| is_ticking),
+            self.next_frame_at(FRAME_INTERVAL_US),
         ];
         wakes.into_iter().flatten().min()
     }
@@ -720,13 +727,13 @@ impl Live {
     /// Returns whether virtual time is advancing. It is suspended when the page is hidden and there
     /// has been no activity other than heartbeats for `IDLE_TIMEOUT_US`.
     pub(super) fn is_advancing(&self) -> bool {
-        let is_quiet = self.conductor.now().since(self.news_at) >= IDLE_TIMEOUT_US;
-        let rests = !self.frames.seen && is_quiet && self.conductor.is_idle();
-        self.clock.is_running() && (!rests || self.scripts.is_preparing)
+        let is_quiet = self.conductor.now().since(self.last_activity_at) >= IDLE_TIMEOUT_US;
+        let is_suspended = !self.frames.visible && is_quiet && self.conductor.is_idle();
+        self.clock.is_running() && (!is_suspended || self.scripts.is_preparing)
     }
 
-    pub(super) const fn is_seen(&self) -> bool {
-        self.frames.seen
+    pub(super) const fn is_visible(&self) -> bool {
+        self.frames.visible
     }
 
     pub(super) fn has_store(&self, store: StoreId) -> bool {

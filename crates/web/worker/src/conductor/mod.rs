@@ -54,16 +54,16 @@ pub fn run_continued() {
     start(true, Some(continued::open));
 }
 
-fn start(is_simulated: bool, go_on: Option<ResumeFn>) {
+fn start(is_simulated: bool, resume: Option<ResumeFn>) {
     port::on_panic(|message| {
         let message = message.to_owned();
         PAGE.send(&FromConductor::Fatal { message });
     });
-    port::memory::collect_garbage_every(crate::MESSAGES_KEPT);
+    port::memory::collect_garbage_every(crate::MESSAGES_PER_GC);
     let host = Rc::new_cyclic(|weak| ConductorWorker {
         pool: RefCell::new(WorkerPool::new(weak.clone(), is_simulated)),
         phase: RefCell::new(Phase::Waiting),
-        go_on,
+        resume,
         recording: RefCell::default(),
     });
     // Worker startup dominates load time, so begin before the page opens a cluster.
@@ -72,7 +72,7 @@ fn start(is_simulated: bool, go_on: Option<ResumeFn>) {
         match PAGE.decode(data) {
             Ok(message) => host.on_page_message(message),
             // Reject an invalid request without stopping the cluster.
-            Err(error) => notice(Notice::Refused {
+            Err(error) => send_notice(Notice::Refused {
                 reason: error.to_string(),
             }),
         }
@@ -83,7 +83,7 @@ fn start(is_simulated: bool, go_on: Option<ResumeFn>) {
     });
 }
 
-fn notice(notice: Notice) {
+fn send_notice(notice: Notice) {
     PAGE.send(&FromConductor::Notice(notice));
 }
 
@@ -95,7 +95,7 @@ type ResumeFn = fn(Rc<ConductorWorker>, Rc<ClusterHandle>, Rc<[u8]>, Settings);
 struct ConductorWorker {
     pool: RefCell<WorkerPool>,
     phase: RefCell<Phase>,
-    go_on: Option<ResumeFn>,
+    resume: Option<ResumeFn>,
     /// The recording to resume from, or `None` to start a new cluster.
     recording: RefCell<Option<Rc<[u8]>>>,
 }
@@ -106,11 +106,11 @@ enum Phase {
     /// A cluster is being opened. Page messages are queued until it is ready.
     Opening(Vec<ToConductor>),
     /// The lock is held, but the cluster failed to open. The page can create a new one.
-    Shut(Rc<ClusterHandle>),
+    Failed(Rc<ClusterHandle>),
     /// The cluster is running.
     Live(Box<Live>),
     /// Another tab has taken over the cluster.
-    Over,
+    TakenOver,
 }
 
 impl Phase {
@@ -133,7 +133,7 @@ impl ConductorWorker {
             (Phase::Opening(backlog), message) => backlog.push(message),
             (
                 Phase::Live(live),
-                ToConductor::Renew {
+                ToConductor::Reset {
                     settings,
                     is_paused,
                 },
@@ -145,8 +145,8 @@ impl ConductorWorker {
             }
             (Phase::Live(live), message) => live.on_message(message),
             (
-                Phase::Shut(handle),
-                ToConductor::Renew {
+                Phase::Failed(handle),
+                ToConductor::Reset {
                     settings,
                     is_paused,
                 },
@@ -177,11 +177,11 @@ impl ConductorWorker {
                 let host = Rc::clone(self);
                 spawn_local(async move { host.open(cluster, settings, take_over).await });
             }
-            (Phase::Shut(handle), ToConductor::Query { ask, query }) => {
-                spawn_local(queries::read_closed(Rc::clone(handle), ask, query));
+            (Phase::Failed(handle), ToConductor::Query { id, query }) => {
+                spawn_local(queries::query_failed_cluster(Rc::clone(handle), id, query));
             }
-            (_, ToConductor::Credit) | (Phase::Over, _) => {}
-            (Phase::Waiting | Phase::Shut(_), _) => notice(Notice::Refused {
+            (_, ToConductor::Credit) | (Phase::TakenOver, _) => {}
+            (Phase::Waiting | Phase::Failed(_), _) => send_notice(Notice::Refused {
                 reason: "no cluster is open".to_owned(),
             }),
         }
@@ -206,22 +206,22 @@ impl ConductorWorker {
     }
 
     /// Reports that the cluster failed to open, while keeping its lock.
-    fn shut(&self, handle: Rc<ClusterHandle>, error: OpenError) {
-        if self.is_over() {
+    fn fail_open(&self, handle: Rc<ClusterHandle>, error: OpenError) {
+        if self.is_taken_over() {
             return;
         }
-        self.phase.replace(Phase::Shut(handle));
-        notice(Notice::CannotOpen(error));
+        self.phase.replace(Phase::Failed(handle));
+        send_notice(Notice::CannotOpen(error));
     }
 
-    fn is_over(&self) -> bool {
-        matches!(&*self.phase.borrow(), Phase::Over)
+    fn is_taken_over(&self) -> bool {
+        matches!(&*self.phase.borrow(), Phase::TakenOver)
     }
 
     fn with_live<T>(&self, act: impl FnOnce(&mut Live) -> T) -> Option<T> {
         match &mut *self.phase.borrow_mut() {
             Phase::Live(live) => Some(act(live)),
-            Phase::Waiting | Phase::Opening(_) | Phase::Shut(_) | Phase::Over => None,
+            Phase::Waiting | Phase::Opening(_) | Phase::Failed(_) | Phase::TakenOver => None,
         }
     }
 
@@ -251,7 +251,7 @@ impl ConductorWorker {
 }
 
 /// Converts a test hook to a store message, or returns `None` if it does not target a store.
-fn hook_of(hook: Hook) -> Option<(types::id::StoreId, ToStore)> {
+fn to_store_message(hook: Hook) -> Option<(types::id::StoreId, ToStore)> {
     match hook {
         Hook::BusyLoop {
             store,
@@ -264,7 +264,7 @@ fn hook_of(hook: Hook) -> Option<(types::id::StoreId, ToStore)> {
 }
 
 /// Returns whether the clock runs after this command, or `None` if that is unchanged.
-const fn runs(run: Run) -> Option<bool> {
+const fn running_after(run: Run) -> Option<bool> {
     match run {
         Run::Play | Run::Until(_) => Some(true),
         Run::Pause => Some(false),

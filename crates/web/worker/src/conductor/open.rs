@@ -18,16 +18,18 @@ use super::{ConductorWorker, PAGE, Phase, cluster_db::ClusterDb, live::Live};
 use crate::{
     disk::{Disk, DiskError, Durability},
     locks::{self, Lock, LockMode},
-    stored_clusters::{Leftovers, claim_new, is_taken, leftovers, lock_disk, wipe_all},
+    stored_clusters::{
+        Leftovers, claim_unused_name, find_leftovers, is_taken, lock_disk, wipe_all,
+    },
 };
 
 /// How long another tab may take to release a cluster, in milliseconds.
-const HAND_OVER_MS: u32 = 2_000;
+const HANDOVER_TIMEOUT_MS: u32 = 2_000;
 /// Time to wait for the lock before checking for another tab's reply, in milliseconds, and the
 /// number of attempts. A conductor that has just exited, for example on reload, does not reply, and
 /// a busy browser can take up to two seconds to release its lock.
-const GRACE_MS: u32 = 250;
-const GRACE_TRIES: u32 = 12;
+const LOCK_WAIT_MS: u32 = 250;
+const LOCK_ATTEMPTS: u32 = 12;
 /// Broadcast to request a takeover of the cluster.
 const TAKE_OVER: &str = "take over";
 /// Broadcast before opening the cluster, to detect a current owner.
@@ -47,7 +49,7 @@ pub(super) struct ClusterHandle {
 
 impl ClusterHandle {
     /// Returns the database to save to, or `None` if the cluster is not persisted.
-    pub(super) fn saves_to(&self) -> Option<&Rc<ClusterDb>> {
+    pub(super) fn save_target(&self) -> Option<&Rc<ClusterDb>> {
         let db = self.db.as_ref();
         db.filter(|_| !matches!(self.disks, DiskKind::Memory { .. }))
     }
@@ -95,10 +97,10 @@ impl TabProbe {
     fn new(name: &str) -> Self {
         let answered = Rc::new(Cell::new(false));
         let channel = BroadcastChannel::new(name).ok().map(|inner| {
-            let heard = Rc::clone(&answered);
+            let flag = Rc::clone(&answered);
             let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
                 if event.data().as_string().as_deref() == Some(PROBE_REPLY) {
-                    heard.set(true);
+                    flag.set(true);
                 }
             });
             inner.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
@@ -136,7 +138,7 @@ impl ConductorWorker {
             }
             Err(error) => {
                 self.phase.replace(Phase::Waiting);
-                super::notice(protocol::Notice::CannotOpen(error));
+                super::send_notice(protocol::Notice::CannotOpen(error));
                 return;
             }
         };
@@ -153,46 +155,46 @@ impl ConductorWorker {
                 let conductor = Conductor::resume(saved);
                 self.launch(handle, conductor, true).await;
             }
-            Ok(None) => match unsaved_disks(&handle).await {
+            Ok(None) => match find_leftover_disks(&handle).await {
                 Ok(Leftovers::None) => self.create(handle, settings).await,
-                Ok(Leftovers::Forgotten) => self.recreate(handle, settings).await,
-                Ok(Leftovers::Orphans) => self.shut(
+                Ok(Leftovers::Deleted) => self.recreate(handle, settings).await,
+                Ok(Leftovers::Orphans) => self.fail_open(
                     handle,
                     OpenError::Corrupt {
                         reason: "its metadata is missing, but its stores' disks still exist"
                             .to_owned(),
                     },
                 ),
-                Err(error) => self.shut(handle, browser(&error)),
+                Err(error) => self.fail_open(handle, browser_error(&error)),
             },
-            Err(error) => self.shut(handle, error),
+            Err(error) => self.fail_open(handle, error),
         }
     }
 
     /// Resumes a branch from its recording.
     async fn open_branch(self: &Rc<Self>, handle: Rc<ClusterHandle>, settings: Settings) {
-        let (Some(go_on), Some(db)) = (self.go_on, handle.db.clone()) else {
-            unreachable!("only a worker that can go on with a recording claims a branch");
+        let (Some(resume), Some(db)) = (self.resume, handle.db.clone()) else {
+            unreachable!("a branch requires a database and resume support");
         };
         match db.recording(&[]).await {
             // The branch was closed before anything was recorded.
             Ok(run) if run.is_empty() => self.create(handle, settings).await,
-            Ok(run) => go_on(Rc::clone(self), handle, run.into(), settings),
-            Err(error) => self.shut(handle, browser(&error)),
+            Ok(run) => resume(Rc::clone(self), handle, run.into(), settings),
+            Err(error) => self.fail_open(handle, browser_error(&error)),
         }
     }
 
     /// Deletes the saved cluster, wipes every disk and creates a new cluster.
     pub(super) async fn recreate(self: &Rc<Self>, handle: Rc<ClusterHandle>, settings: Settings) {
         if let Err(error) = settings.validate() {
-            return self.shut(handle, error.into());
+            return self.fail_open(handle, error.into());
         }
         // Delete the saved cluster first. If we are interrupted, the next start finds no cluster
         // and wipes the disks.
         let Some(db) = handle.db.clone() else {
             return self.create(handle, settings).await;
         };
-        let wiped = match db.forget().await {
+        let wiped = match db.mark_deleted().await {
             Ok(()) => wipe_all(&handle.cluster).await,
             Err(error) => Err(error),
         };
@@ -202,18 +204,18 @@ impl ConductorWorker {
                 let handle = handle.with_disks(self.default_disks());
                 self.create(handle, settings).await;
             }
-            Err(error) => self.shut(handle, browser(&error)),
+            Err(error) => self.fail_open(handle, browser_error(&error)),
         }
     }
 
     /// Creates a cluster, or resumes from a recording. There must be no saved cluster or disks.
     pub(super) async fn create(self: &Rc<Self>, handle: Rc<ClusterHandle>, settings: Settings) {
-        if let (Some(go_on), Some(recording)) = (self.go_on, &*self.recording.borrow()) {
-            return go_on(Rc::clone(self), handle, Rc::clone(recording), settings);
+        if let (Some(resume), Some(recording)) = (self.resume, &*self.recording.borrow()) {
+            return resume(Rc::clone(self), handle, Rc::clone(recording), settings);
         }
         let settings = match settings.validate() {
             Ok(settings) => settings,
-            Err(error) => return self.shut(handle, error.into()),
+            Err(error) => return self.fail_open(handle, error.into()),
         };
         let workload = None;
         let conductor = Conductor::create(ClusterConfig { settings, workload });
@@ -226,7 +228,7 @@ impl ConductorWorker {
         mut conductor: Conductor,
         resumed: bool,
     ) {
-        conductor.watch();
+        conductor.enable_invariant_checks();
         conductor.record_ui_client();
         let mut copies = SortedMap::new();
         if let Some(db) = handle.db.clone() {
@@ -240,22 +242,22 @@ impl ConductorWorker {
                 Err(error @ DiskError::Full) => {
                     // Fall back to in-memory copies, so that the data remains readable.
                     for store in conductor.stores().filter(|_| resumed) {
-                        copies.insert(store, copy_of(&handle.cluster, store).await);
+                        copies.insert(store, load_into_memory(&handle.cluster, store).await);
                     }
                     handle = handle.with_disks(in_memory(&error));
                 }
-                Err(error) => return self.shut(handle, browser(&error)),
+                Err(error) => return self.fail_open(handle, browser_error(&error)),
             }
         }
         // Another tab may have taken over in the meantime.
-        if self.is_over() {
+        if self.is_taken_over() {
             return;
         }
         handle.notify_opened(resumed);
         let mut live = Live::new(Rc::downgrade(self), handle, conductor);
-        live.take_copies(copies);
+        live.install_disk_copies(copies);
         if live.handle.disks == in_memory(&DiskError::Full) {
-            live.note_storage(None, true);
+            live.set_storage_full(None, true);
         }
         self.go_live(live);
     }
@@ -282,7 +284,7 @@ impl ConductorWorker {
             channel: RefCell::default(),
         };
         let disks = self.default_disks();
-        let is_branch = cluster.is_branch() && self.go_on.is_some();
+        let is_branch = cluster.is_branch() && self.resume.is_some();
         if disks == DiskKind::Simulated && !is_branch {
             return Ok(Ok(without_db(disks)));
         }
@@ -293,7 +295,7 @@ impl ConductorWorker {
                 memory
             })
         };
-        let (name, lock) = match self.take(cluster, take_over).await {
+        let (name, lock) = match self.lock_cluster(cluster, take_over).await {
             Ok(Some(taken)) => taken,
             Ok(None) => return Ok(Err(OpenElsewhere)),
             Err(error) => return Ok(Ok(without_db(in_memory(&error)))),
@@ -314,7 +316,7 @@ impl ConductorWorker {
     }
 
     /// Acquires the lock of `cluster`. For [`NEW_CLUSTER`], picks and locks an unused name.
-    async fn take(
+    async fn lock_cluster(
         self: &Rc<Self>,
         cluster: &ClusterName,
         take_over: bool,
@@ -331,7 +333,7 @@ impl ConductorWorker {
             let host = Rc::clone(self);
             move || host.hand_over(false)
         };
-        claim_new("cluster", on_stolen).await.map(Some)
+        claim_unused_name("cluster", on_stolen).await.map(Some)
     }
 
     async fn take_lock(
@@ -344,10 +346,10 @@ impl ConductorWorker {
             move || host.hand_over(false)
         };
         if !take_over {
-            let asking = TabProbe::new(name);
-            for _ in 0..GRACE_TRIES {
-                let lock = locks::hold(name, LockMode::WaitFor(GRACE_MS), on_stolen()).await?;
-                if lock.is_some() || asking.answered.get() {
+            let probe = TabProbe::new(name);
+            for _ in 0..LOCK_ATTEMPTS {
+                let lock = locks::hold(name, LockMode::WaitFor(LOCK_WAIT_MS), on_stolen()).await?;
+                if lock.is_some() || probe.answered.get() {
                     return Ok(lock);
                 }
             }
@@ -358,9 +360,10 @@ impl ConductorWorker {
             let _ = channel.post_message(&JsValue::from_str(TAKE_OVER));
             channel.close();
         }
-        let given = locks::hold(name, LockMode::WaitFor(HAND_OVER_MS), on_stolen()).await?;
-        if given.is_some() {
-            return Ok(given);
+        let acquired =
+            locks::hold(name, LockMode::WaitFor(HANDOVER_TIMEOUT_MS), on_stolen()).await?;
+        if acquired.is_some() {
+            return Ok(acquired);
         }
         locks::hold(name, LockMode::Steal, on_stolen()).await
     }
@@ -373,12 +376,12 @@ impl ConductorWorker {
             return;
         };
         let host = Rc::downgrade(self);
-        let here = inner.clone();
+        let sender = inner.clone();
         let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
             match (event.data().as_string().as_deref(), host.upgrade()) {
                 (Some(PROBE), Some(_)) => {
                     // If the other tab misses this reply, it times out with the same result.
-                    let _ = here.post_message(&JsValue::from_str(PROBE_REPLY));
+                    let _ = sender.post_message(&JsValue::from_str(PROBE_REPLY));
                 }
                 (Some(TAKE_OVER), Some(host)) => host.hand_over(true),
                 _ => {}
@@ -393,22 +396,22 @@ impl ConductorWorker {
     }
 
     /// Hands the cluster over to another tab: terminates the stores, saves the cluster if the
-    /// handover was requested (`asked`), and releases the lock.
-    fn hand_over(self: &Rc<Self>, asked: bool) {
+    /// handover was requested (`requested`), and releases the lock.
+    fn hand_over(self: &Rc<Self>, requested: bool) {
         self.pool.borrow_mut().terminate_all();
-        let before = self.phase.replace(Phase::Over);
+        let before = self.phase.replace(Phase::TakenOver);
         spawn_local(async move {
             let handle = match before {
                 Phase::Live(mut live) => {
-                    if asked {
+                    if requested {
                         live.final_save().await;
                     }
                     Some(live.handle())
                 }
-                Phase::Shut(handle) => Some(handle),
-                // `open` will see `Phase::Over` and release the cluster.
+                Phase::Failed(handle) => Some(handle),
+                // `open` will see `Phase::TakenOver` and release the cluster.
                 Phase::Waiting | Phase::Opening(_) => None,
-                Phase::Over => return,
+                Phase::TakenOver => return,
             };
             if let Some(handle) = handle {
                 handle.channel.take();
@@ -419,14 +422,14 @@ impl ConductorWorker {
     }
 }
 
-async fn unsaved_disks(handle: &ClusterHandle) -> Result<Leftovers, DiskError> {
+async fn find_leftover_disks(handle: &ClusterHandle) -> Result<Leftovers, DiskError> {
     match &handle.db {
-        Some(db) => leftovers(&handle.cluster, db).await,
+        Some(db) => find_leftovers(&handle.cluster, db).await,
         None => Ok(Leftovers::None),
     }
 }
 
-fn browser(error: &DiskError) -> OpenError {
+fn browser_error(error: &DiskError) -> OpenError {
     OpenError::Browser {
         reason: error.to_string(),
     }
@@ -439,7 +442,7 @@ fn in_memory(error: &DiskError) -> DiskKind {
 }
 
 /// Loads a store's disk into memory.
-async fn copy_of(cluster: &ClusterName, store: StoreId) -> Result<MemoryDisk, Stop> {
+async fn load_into_memory(cluster: &ClusterName, store: StoreId) -> Result<MemoryDisk, Stop> {
     let name = locks::store_name(cluster, store);
     let image = async {
         let _lock = lock_disk(&name).await?;

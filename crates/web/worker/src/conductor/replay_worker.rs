@@ -6,7 +6,7 @@ use std::{collections::VecDeque, rc::Weak};
 use bytes::Bytes;
 use cluster::{History, HistoryEvent};
 use port::Client;
-use protocol::{AskId, FromConductor, OtherRun, ReplayError, ReplayJob};
+use protocol::{FromConductor, OtherRun, ReplayError, ReplayJob, RequestId};
 use types::sorted::SortedSet;
 use types::verdict::{HistoryCheck, HistoryVerdict};
 use wasm_bindgen::JsValue;
@@ -16,19 +16,19 @@ use crate::wire::{FromReplay, JobRecording, ToReplay};
 
 /// Maximum number of client history events buffered for the replay worker. If the checker falls
 /// further behind, checking stops.
-const HISTORY_MAX: usize = 1 << 16;
+const MAX_HISTORY_EVENTS: usize = 1 << 16;
 /// Number of worker failures after which history checking stops.
-const FAILURES_MAX: u32 = 3;
+const MAX_FAILURES: u32 = 3;
 
 /// Request ID of [`ReplayJob::Follow`]. The page's IDs are greater.
-const FOLLOW: AskId = 0;
+const FOLLOW_REQUEST_ID: RequestId = 0;
 /// How often the replay worker catches up with the run, in real microseconds.
-const FOLLOW_US: u64 = 5_000_000;
+const FOLLOW_INTERVAL_US: u64 = 5_000_000;
 
 /// Memory usage above which the replay worker evicts keyframes, in bytes.
-const MEMORY_MAX: u32 = 150 << 20;
+const MAX_MEMORY_BYTES: u32 = 150 << 20;
 /// Lower limit for simulated clusters, since a page can embed many. The baseline usage is 4 MB.
-const MEMORY_MAX_SIMULATED: u32 = 12 << 20;
+const MAX_SIMULATED_MEMORY_BYTES: u32 = 12 << 20;
 
 /// The replay worker and its jobs.
 pub(super) struct ReplayWorker {
@@ -41,20 +41,20 @@ pub(super) struct ReplayWorker {
     /// Time of the next catch-up, in real microseconds.
     follow_us: u64,
     /// Jobs waiting for the recording, which can only be read between rounds.
-    wanted: VecDeque<(AskId, ReplayJob)>,
-    jobs: SortedSet<AskId>,
+    queued: VecDeque<(RequestId, ReplayJob)>,
+    jobs: SortedSet<RequestId>,
     /// The last checker state saved by a worker. A restarted worker resumes from it.
-    judge: Option<Bytes>,
+    checker: Option<Bytes>,
     /// The client history since that state was saved, or since the start of this segment.
     history: Vec<HistoryEvent>,
     is_fresh: bool,
     /// Whether the history has a gap and therefore cannot be checked.
-    is_torn: bool,
+    has_gap: bool,
     failures: u32,
     /// Number of events in `history` that the worker has checked.
-    judged: usize,
+    checked_count: usize,
     /// Whether a batch of events is being checked.
-    is_judging: bool,
+    is_checking: bool,
     check: HistoryCheck,
 }
 
@@ -105,15 +105,15 @@ impl ReplayWorker {
             recording: Loaded::None,
             file: None,
             follow_us: 0,
-            wanted: VecDeque::new(),
+            queued: VecDeque::new(),
             jobs: SortedSet::new(),
-            judge: None,
+            checker: None,
             history: Vec::new(),
             is_fresh,
-            is_torn: false,
+            has_gap: false,
             failures: 0,
-            judged: 0,
-            is_judging: false,
+            checked_count: 0,
+            is_checking: false,
             check: HistoryCheck::default(),
         }
     }
@@ -121,42 +121,42 @@ impl ReplayWorker {
     /// Returns the current result of the linearizability check.
     pub(super) fn check(&self) -> HistoryCheck {
         let mut check = self.check.clone();
-        check.behind = self.history.len().saturating_sub(self.judged) as u64;
+        check.behind = self.history.len().saturating_sub(self.checked_count) as u64;
         let is_settled = matches!(check.verdict, HistoryVerdict::Broken(_));
-        if !is_settled && (self.is_torn || self.failures >= FAILURES_MAX) {
-            check.verdict = HistoryVerdict::Unwatched;
+        if !is_settled && (self.has_gap || self.failures >= MAX_FAILURES) {
+            check.verdict = HistoryVerdict::Unchecked;
         }
         check
     }
 
     /// Queues a job.
-    pub(super) fn want(&mut self, ask: AskId, job: ReplayJob) {
-        self.wanted.push_back((ask, job));
+    pub(super) fn enqueue(&mut self, id: RequestId, job: ReplayJob) {
+        self.queued.push_back((id, job));
     }
 
     /// Periodically has the worker catch up with the run, so that seeks start from a nearby
     /// keyframe. Before the first seek, this happens only if the worker is already running and
     /// the cluster is not simulated, since a page can embed many simulated clusters.
-    pub(super) fn follow(&mut self, real: u64) {
+    pub(super) fn follow(&mut self, real_us: u64) {
         let can_follow = match self.recording {
             Loaded::Own(_) => true,
             Loaded::None => !self.is_simulated && self.running.is_some() && self.file.is_none(),
             Loaded::Reading(_) | Loaded::File => false,
         };
-        let is_idle = self.jobs.is_empty() && self.wanted.is_empty();
-        if can_follow && is_idle && real >= self.follow_us {
-            self.follow_us = real + FOLLOW_US;
-            self.want(FOLLOW, ReplayJob::Follow);
+        let is_idle = self.jobs.is_empty() && self.queued.is_empty();
+        if can_follow && is_idle && real_us >= self.follow_us {
+            self.follow_us = real_us + FOLLOW_INTERVAL_US;
+            self.enqueue(FOLLOW_REQUEST_ID, ReplayJob::Follow);
         }
     }
 
     /// Opens another run.
-    pub(super) fn open(&mut self, ask: AskId, run: OtherRun) {
-        self.jobs.insert(ask);
+    pub(super) fn open(&mut self, id: RequestId, run: OtherRun) {
+        self.jobs.insert(id);
         self.file = Some(run.clone());
         self.recording = Loaded::File;
         let (job, recording) = match run {
-            OtherRun::Recording(recording) => (ReplayJob::Film, JobRecording::Other(recording)),
+            OtherRun::Recording(recording) => (ReplayJob::Frames, JobRecording::Other(recording)),
             OtherRun::Bug { demo, has_bug } => {
                 (ReplayJob::Bug { demo, has_bug }, JobRecording::Known)
             }
@@ -166,15 +166,15 @@ impl ReplayWorker {
             // Another worker shows such runs.
             OtherRun::Trace { .. } | OtherRun::Servers { .. } => {
                 self.end_watch();
-                return self.refuse(
-                    ask,
+                return self.fail_job(
+                    id,
                     "it was not recorded by the playground's own stores".to_owned(),
                 );
             }
-            OtherRun::Scene(id) => (ReplayJob::Scene(id), JobRecording::Known),
+            OtherRun::Scene(name) => (ReplayJob::Scene(name), JobRecording::Known),
             OtherRun::Scenario(text) => (ReplayJob::Scenario(text), JobRecording::Known),
         };
-        self.send_job(ask, job, recording);
+        self.send_job(id, job, recording);
     }
 
     /// Switches the worker back to this cluster's recording.
@@ -202,62 +202,63 @@ impl ReplayWorker {
     }
 
     /// Dequeues the next job, if one can start now.
-    pub(super) fn next_job(&mut self) -> Option<(AskId, ReplayJob)> {
+    pub(super) fn next_job(&mut self) -> Option<(RequestId, ReplayJob)> {
         if matches!(self.recording, Loaded::Reading(_)) {
             return None;
         }
-        let next = self.wanted.pop_front()?;
+        let next = self.queued.pop_front()?;
         self.jobs.insert(next.0);
         Some(next)
     }
 
     /// Starts a job on the worker's loaded recording, sending any new chunks with it.
-    pub(super) fn begin_job(&mut self, ask: AskId, job: ReplayJob) {
+    pub(super) fn begin_job(&mut self, id: RequestId, job: ReplayJob) {
         if self.recording == Loaded::None
             && let Some(run) = self.file.clone()
         {
-            self.open(FOLLOW, run);
+            self.open(FOLLOW_REQUEST_ID, run);
         }
         let recording = match &mut self.recording {
             Loaded::Own(new) => new.take(),
             _ => JobRecording::Known,
         };
-        self.send_job(ask, job, recording);
+        self.send_job(id, job, recording);
     }
 
     /// Starts a job after this cluster's recording has been read.
-    pub(super) fn begin_own(&mut self, ask: AskId, job: ReplayJob, recording: Vec<u8>) {
+    pub(super) fn begin_job_with_recording(
+        &mut self,
+        id: RequestId,
+        job: ReplayJob,
+        recording: Vec<u8>,
+    ) {
         // The job may have been canceled in the meantime.
-        let is_wanted = self.jobs.contains(&ask);
+        let is_wanted = self.jobs.contains(&id);
         match std::mem::replace(&mut self.recording, Loaded::None) {
             Loaded::Reading(new) if is_wanted => {
                 self.recording = Loaded::Own(new);
-                self.send_job(ask, job, JobRecording::Other(recording));
+                self.send_job(id, job, JobRecording::Other(recording));
             }
             Loaded::Reading(_) => {}
             other => {
                 self.recording = other;
-                self.refuse(ask, "another run was opened in the meantime".to_owned());
+                self.fail_job(id, "another run was opened in the meantime".to_owned());
             }
         }
     }
 
-    fn send_job(&mut self, ask: AskId, job: ReplayJob, recording: JobRecording) {
-        let say = ToReplay::Job {
-            ask,
-            job,
-            recording,
-        };
-        self.send(&say);
+    fn send_job(&mut self, id: RequestId, job: ReplayJob, recording: JobRecording) {
+        let message = ToReplay::Job { id, job, recording };
+        self.send(&message);
     }
 
     /// Fails a job whose recording cannot be read.
-    pub(super) fn refuse(&mut self, ask: AskId, reason: String) {
+    pub(super) fn fail_job(&mut self, id: RequestId, reason: String) {
         if matches!(self.recording, Loaded::Reading(_)) {
             self.recording = Loaded::None;
         }
-        if self.jobs.remove(&ask) && ask != FOLLOW {
-            answer_error(ask, ReplayError::Recording { reason });
+        if self.jobs.remove(&id) && id != FOLLOW_REQUEST_ID {
+            answer_error(id, ReplayError::Recording { reason });
         }
     }
 
@@ -265,29 +266,32 @@ impl ReplayWorker {
     ///
     /// Only one batch is in flight at a time. Each response wakes the conductor, so a busy
     /// conductor would otherwise produce messages faster than it handles them and delay the page's.
-    pub(super) fn watch(&mut self, history: History) {
-        self.is_torn |= history.skipped > 0 || self.history.len() > HISTORY_MAX;
-        if self.is_torn {
+    pub(super) fn append_history(&mut self, history: History) {
+        self.has_gap |= history.skipped > 0 || self.history.len() > MAX_HISTORY_EVENTS;
+        if self.has_gap {
             self.history.clear();
             return;
         }
         self.history.extend(history.events);
-        if self.is_judging || self.judged == self.history.len() || self.failures >= FAILURES_MAX {
+        if self.is_checking
+            || self.checked_count == self.history.len()
+            || self.failures >= MAX_FAILURES
+        {
             return;
         }
-        self.is_judging = true;
-        let events = self.history[self.judged..].to_vec();
+        self.is_checking = true;
+        let events = self.history[self.checked_count..].to_vec();
         self.send(&ToReplay::History(events));
     }
 
     /// Terminates the worker and fails its jobs. A new worker is started on demand.
-    pub(super) fn end(&mut self, reason: &str) {
+    pub(super) fn terminate(&mut self, reason: &str) {
         self.running = None;
         self.recording = Loaded::None;
-        (self.judged, self.is_judging) = (0, false);
-        for ask in std::mem::take(&mut self.jobs) {
+        (self.checked_count, self.is_checking) = (0, false);
+        for id in std::mem::take(&mut self.jobs) {
             let reason = reason.to_owned();
-            answer_error(ask, ReplayError::Ended { reason });
+            answer_error(id, ReplayError::Ended { reason });
         }
     }
 
@@ -295,7 +299,7 @@ impl ReplayWorker {
         match message {
             FromReplay::Announce { .. } => {}
             FromReplay::Done {
-                ask,
+                id,
                 answer,
                 is_unusable,
                 demo: found,
@@ -307,23 +311,23 @@ impl ReplayWorker {
                 if let (Some(OtherRun::Bug { demo, .. }), Some(found)) = (&mut self.file, found) {
                     *demo = found;
                 }
-                if self.jobs.remove(&ask) && ask != FOLLOW {
+                if self.jobs.remove(&id) && id != FOLLOW_REQUEST_ID {
                     PAGE.send_encoded(&answer);
                 }
             }
             FromReplay::At(now) => PAGE.send(&FromConductor::ReplayAt(now)),
-            FromReplay::Judged {
+            FromReplay::Checked {
                 taken,
                 check,
-                judge,
+                checker,
             } => {
-                self.judged += taken as usize;
-                self.is_judging = false;
+                self.checked_count += taken as usize;
+                self.is_checking = false;
                 self.check = check;
-                if judge.is_some() && !self.is_torn {
-                    self.judge = judge;
-                    self.history.drain(..self.judged);
-                    self.judged = 0;
+                if checker.is_some() && !self.has_gap {
+                    self.checker = checker;
+                    self.history.drain(..self.checked_count);
+                    self.checked_count = 0;
                 }
             }
         }
@@ -332,7 +336,7 @@ impl ReplayWorker {
     /// Handles a failure of the worker.
     pub(super) fn fail(&mut self, reason: &str) {
         self.failures += 1;
-        self.end(reason);
+        self.terminate(reason);
     }
 
     /// Sends a message. Starts the worker if it is not running.
@@ -341,8 +345,8 @@ impl ReplayWorker {
             Ok(worker) => self.running.insert(worker).send(message),
             Err(error) => {
                 port::log(&format!("the replay worker did not start: {error}"));
-                self.failures = FAILURES_MAX;
-                self.end(&error.to_string());
+                self.failures = MAX_FAILURES;
+                self.terminate(&error.to_string());
             }
         }
     }
@@ -357,17 +361,17 @@ impl ReplayWorker {
         });
         worker.send(&ToReplay::Begin {
             is_fresh: self.is_fresh,
-            judge: self.judge.clone(),
-            memory_max: match self.is_simulated {
-                true => MEMORY_MAX_SIMULATED,
-                false => MEMORY_MAX,
+            checker: self.checker.clone(),
+            max_memory: match self.is_simulated {
+                true => MAX_SIMULATED_MEMORY_BYTES,
+                false => MAX_MEMORY_BYTES,
             },
         });
         Ok(worker)
     }
 }
 
-fn answer_error(ask: AskId, error: ReplayError) {
+fn answer_error(id: RequestId, error: ReplayError) {
     let result = Err(error);
-    PAGE.send(&FromConductor::Replay { ask, result });
+    PAGE.send(&FromConductor::Replay { id, result });
 }

@@ -1,7 +1,7 @@
 //! Runs scenario scripts on a simulated cluster.
 
 use protocol::{FromConductor, Run};
-use scenario::{Script, Todo};
+use scenario::{Script, ScriptStep};
 use types::time::VirtualTime;
 
 use super::{PAGE, live::Live};
@@ -20,7 +20,7 @@ pub(super) struct Scripts {
 }
 
 /// The result of advancing a script.
-pub(super) enum Followed {
+pub(super) enum ScriptProgress {
     /// No script is running.
     None,
     /// The script made progress, and responses may be ready.
@@ -48,8 +48,8 @@ impl Live {
         };
         let (before, after, result) = match scripts {
             Ok((before, after)) => (
-                Some(before.numbered(first)),
-                Some(after.numbered(later)),
+                Some(before.with_line_numbers(first)),
+                Some(after.with_line_numbers(later)),
                 Ok(false),
             ),
             Err(reason) => (None, None, Err(reason)),
@@ -66,51 +66,51 @@ impl Live {
     }
 
     /// Advances the current script.
-    pub(super) fn follow_script(&mut self) -> Followed {
+    pub(super) fn advance_script(&mut self) -> ScriptProgress {
         let (is_preparing, at) = (self.scripts.is_preparing, self.scripts.at);
         let limit = match is_preparing {
             true => at,
             false if self.clock.is_running() => Some(self.clock.target()),
-            false => return Followed::None,
+            false => return ScriptProgress::None,
         };
         let is_after = self.scripts.before.is_none();
         let scripts = &mut self.scripts;
         let Some(script) = scripts.before.as_mut().or(scripts.after.as_mut()) else {
-            return Followed::None;
+            return ScriptProgress::None;
         };
         let mut frame = self.conductor.frame();
         // Keep these for the next frame sent to the page.
         self.facts.append(&mut frame.facts);
         self.arrived.append(&mut frame.arrived);
         let next_at = self.conductor.next_at();
-        let is_there = |at| frame.now >= at && next_at.is_none_or(|next| next > at);
-        let todo = script.next(&frame);
-        let place = script.place();
-        match todo {
-            Ok(Todo::Pass(_)) if is_preparing && at.is_some_and(is_there) => {
+        let has_reached = |at| frame.now >= at && next_at.is_none_or(|next| next > at);
+        let step = script.next(&frame);
+        let prefix = script.error_prefix();
+        match step {
+            Ok(ScriptStep::Advance(_)) if is_preparing && at.is_some_and(has_reached) => {
                 self.end_script(Ok(is_after));
             }
-            Ok(Todo::Pass(until)) => {
-                return Followed::Until(limit.map_or(until, |limit| until.min(limit)));
+            Ok(ScriptStep::Advance(until)) => {
+                return ScriptProgress::Until(limit.map_or(until, |limit| until.min(limit)));
             }
-            Ok(Todo::Act(actions)) => {
+            Ok(ScriptStep::Act(actions)) => {
                 for action in actions {
-                    if self.carry_out_action(action).is_err() {
+                    if self.execute_action(action).is_err() {
                         // Use a generic message to keep the error strings out of the download.
                         self.end_script(Err(format!(
-                            "{place}this action is not possible at that point"
+                            "{prefix}this action is not possible at that point"
                         )));
                         break;
                     }
                 }
                 // The page learns of starts and crashes only from frames.
-                self.show_at_once();
+                self.send_frame_now();
             }
-            Ok(Todo::End) if is_after => match at {
-                Some(at) if is_preparing && !is_there(at) => return Followed::Until(at),
+            Ok(ScriptStep::End) if is_after => match at {
+                Some(at) if is_preparing && !has_reached(at) => return ScriptProgress::Until(at),
                 _ => self.end_script(Ok(true)),
             },
-            Ok(Todo::End) => {
+            Ok(ScriptStep::End) => {
                 scripts.before = None;
                 match at {
                     None => self.end_script(Ok(false)),
@@ -118,13 +118,13 @@ impl Live {
                     Some(_) => PAGE.send(&FromConductor::Scripted(Ok(true))),
                 }
             }
-            Err(reason) => self.end_script(Err(place + &reason)),
+            Err(reason) => self.end_script(Err(prefix + &reason)),
         }
-        Followed::Acted
+        ScriptProgress::Acted
     }
 
     /// Cancels the remaining script after a user action, except for a preparation in progress.
-    pub(super) fn leave_script(&mut self) {
+    pub(super) fn cancel_script(&mut self) {
         self.scripts.after = None;
         if !self.scripts.is_preparing {
             self.scripts.before = None;
@@ -148,7 +148,7 @@ impl Live {
     pub(super) fn notify_script_result(&mut self, result: Result<bool, String>) {
         self.run(Run::Pause);
         // Send a frame first, so that the page has the final state when it gets the result.
-        self.show_at_once();
+        self.send_frame_now();
         PAGE.send(&FromConductor::Scripted(result));
     }
 }

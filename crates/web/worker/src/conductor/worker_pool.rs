@@ -79,7 +79,7 @@ impl WorkerPool {
             Some(&id) => id,
             None => self.start()?,
         };
-        let member = self.spare.remove(&id).expect("it is spare");
+        let member = self.spare.remove(&id).expect("known spare");
         member.send(&ToStore::Open(open));
         self.assigned.insert(store, (incarnation, id, member));
         Ok(())

@@ -47,7 +47,7 @@ impl Database {
     /// Returns [`DiskError::Newer`] if the database has a newer schema, or [`DiskError::Refused`]
     /// if the request fails.
     pub async fn create(name: &str, version: u32, tables: &[&str]) -> Result<Self, DiskError> {
-        Self::at_version(name, version, tables, Some(&[])).await
+        Self::open_at_version(name, version, tables, Some(&[])).await
     }
 
     /// Like [`Database::create`], but never creates a missing database.
@@ -57,11 +57,11 @@ impl Database {
     /// Returns [`DiskError::NoDatabase`] if it is missing, and otherwise the same errors as
     /// `create`.
     pub async fn upgrade(name: &str, version: u32, tables: &[&str]) -> Result<Self, DiskError> {
-        Self::at_version(name, version, tables, None).await
+        Self::open_at_version(name, version, tables, None).await
     }
 
     /// Opens a database. A missing one is created with the rows in `first`, unless that is `None`.
-    async fn at_version(
+    async fn open_at_version(
         name: &str,
         version: u32,
         tables: &[&str],
@@ -73,28 +73,28 @@ impl Database {
         let seen = Rc::clone(&missing);
         let mut request = factory()?
             .open(name, Some(version))
-            .map_err(|error| refused("open", &error))?;
+            .map_err(|error| to_disk_error("open", &error))?;
         request.on_upgrade_needed(move |event| {
             let is_new = event.old_version() == Ok(0);
             if is_new && first.is_none() {
                 seen.set(true);
-                abort(&event);
+                abort_upgrade(&event);
                 return;
             }
             // An error here aborts the upgrade and fails the request.
             let Ok(database) = idb::DatabaseEvent::database(&event) else {
                 return;
             };
-            let there = database.store_names();
-            for table in tables.iter().filter(|table| !there.contains(table)) {
+            let existing = database.store_names();
+            for table in tables.iter().filter(|table| !existing.contains(table)) {
                 if let Err(error) = database.create_object_store(table, ObjectStoreParams::new()) {
                     port::log(&format!("{table} was not made: {error}"));
                 }
             }
             for row in first.iter().flatten().filter(|_| is_new) {
                 // A disk without its initial row would be treated as emptied.
-                if put_first(&event, row).is_none() {
-                    abort(&event);
+                if put_initial_row(&event, row).is_none() {
+                    abort_upgrade(&event);
                 }
             }
         });
@@ -107,7 +107,7 @@ impl Database {
                 found: Self::open(name).await?.version()?,
                 known: version,
             }),
-            Err(error) => Err(refused("open", &error)),
+            Err(error) => Err(to_disk_error("open", &error)),
         }
     }
 
@@ -120,19 +120,19 @@ impl Database {
     pub async fn open(name: &str) -> Result<Self, DiskError> {
         let mut request = factory()?
             .open(name, None)
-            .map_err(|error| refused("open", &error))?;
+            .map_err(|error| to_disk_error("open", &error))?;
         let missing = Rc::new(Cell::new(false));
         let seen = Rc::clone(&missing);
         request.on_upgrade_needed(move |event| {
             seen.set(true);
-            abort(&event);
+            abort_upgrade(&event);
         });
         match request.await {
             Ok(database) => Ok(Self {
                 inner: database.into(),
             }),
             Err(_) if missing.get() => Err(DiskError::NoDatabase),
-            Err(error) => Err(refused("open", &error)),
+            Err(error) => Err(to_disk_error("open", &error)),
         }
     }
 
@@ -143,8 +143,10 @@ impl Database {
     /// Returns [`DiskError::Refused`] if the request fails.
     pub async fn delete(name: &str) -> Result<(), DiskError> {
         let request = factory()?.delete(name);
-        let request = request.map_err(|error| refused("delete", &error))?;
-        request.await.map_err(|error| refused("delete", &error))
+        let request = request.map_err(|error| to_disk_error("delete", &error))?;
+        request
+            .await
+            .map_err(|error| to_disk_error("delete", &error))
     }
 
     /// Lists the existing databases.
@@ -236,7 +238,7 @@ impl Transaction {
     pub fn table(&self, name: &str) -> Result<idb::ObjectStore, DiskError> {
         idb::Transaction::from(self.inner.clone())
             .object_store(name)
-            .map_err(|error| refused("find a table", &error))
+            .map_err(|error| to_disk_error("find a table", &error))
     }
 
     /// Issues requests. If one of them fails, the transaction is aborted.
@@ -270,11 +272,11 @@ impl Transaction {
     pub async fn end(self) -> Result<(), DiskError> {
         // Use the promise's own functions as handlers, so that the browser can never call a dropped
         // Rust closure.
-        let ended = Promise::new(&mut |resolve, reject| {
+        let result = Promise::new(&mut |resolve, reject| {
             self.inner.set_oncomplete(Some(&resolve));
             self.inner.set_onabort(Some(&reject));
         });
-        JsFuture::from(ended).await.map_err(|_| {
+        JsFuture::from(result).await.map_err(|_| {
             let error = self.inner.error();
             if error.as_ref().is_some_and(is_quota_error) {
                 return DiskError::Full;
@@ -310,7 +312,7 @@ const TABLES: [&str; Table::ALL.len()] = {
 
 /// The initial row of a new disk. A disk without any rows was cleared externally, and its store
 /// must not start from scratch because it could vote twice.
-fn first_row() -> Row {
+fn initial_row() -> Row {
     rows::encode(RowKey::LastCycle, &Content::LastCycle(Cycle::ZERO))
 }
 
@@ -322,9 +324,9 @@ impl Disk {
     /// Returns [`DiskError::Newer`] if the database has a newer schema, or [`DiskError::Refused`]
     /// if the request fails.
     pub async fn create(name: &str) -> Result<Self, DiskError> {
-        let first = [first_row()];
-        let database = Database::at_version(name, DISK_VERSION, &TABLES, Some(&first)).await?;
-        Self::over(database, Durability::default())
+        let first = [initial_row()];
+        let database = Database::open_at_version(name, DISK_VERSION, &TABLES, Some(&first)).await?;
+        Self::from_database(database, Durability::default())
     }
 
     /// Like [`Disk::create`], but never creates a missing database.
@@ -335,7 +337,7 @@ impl Disk {
     /// opened.
     pub async fn upgrade(name: &str) -> Result<Self, DiskError> {
         let database = Database::upgrade(name, DISK_VERSION, &TABLES).await?;
-        Self::over(database, Durability::default())
+        Self::from_database(database, Durability::default())
     }
 
     /// Opens the database without creating or upgrading it.
@@ -345,17 +347,17 @@ impl Disk {
     /// Returns an error if the database is missing, has a newer schema, lacks a table or cannot be
     /// opened.
     pub async fn open(name: &str, durability: Durability) -> Result<Self, DiskError> {
-        Self::over(Database::open(name).await?, durability)
+        Self::from_database(Database::open(name).await?, durability)
     }
 
-    fn over(database: Database, durability: Durability) -> Result<Self, DiskError> {
+    fn from_database(database: Database, durability: Durability) -> Result<Self, DiskError> {
         let found = database.version()?;
         if found > DISK_VERSION {
             let known = DISK_VERSION;
             return Err(DiskError::Newer { found, known });
         }
-        let there = database.table_names();
-        let missing = |table: &Table| !there.iter().any(|name| name == table.name());
+        let existing = database.table_names();
+        let missing = |table: &Table| !existing.iter().any(|name| name == table.name());
         if let Some(table) = Table::ALL.into_iter().find(missing) {
             return Err(DiskError::NoTable { table });
         }
@@ -378,17 +380,17 @@ impl Disk {
             let rows = transaction.table(table.name())?;
             let keys = rows
                 .get_all_keys(None, None)
-                .map_err(|error| refused("read", &error))?;
+                .map_err(|error| to_disk_error("read", &error))?;
             let values = rows
                 .get_all(None, None)
-                .map_err(|error| refused("read", &error))?;
+                .map_err(|error| to_disk_error("read", &error))?;
             requests.push((table, keys, values));
         }
         transaction.end().await?;
         let mut image = DiskImage::default();
         for (table, keys, values) in &requests {
-            let keys = results(keys)?;
-            let values = results(values)?;
+            let keys = request_results(keys)?;
+            let values = request_results(values)?;
             for (key, value) in keys.iter().zip(values.iter()) {
                 let row = row_from_js(*table, &key, &value).map_err(|reason| {
                     let table = *table;
@@ -399,7 +401,7 @@ impl Disk {
         }
         match &image.rows[..] {
             [] => Err(DiskError::Emptied),
-            [only] if *only == first_row() => Ok(DiskImage::default()),
+            [only] if *only == initial_row() => Ok(DiskImage::default()),
             _ => Ok(image),
         }
     }
@@ -416,7 +418,7 @@ impl Disk {
         let transaction = self.database.write(&tables, self.durability)?;
         transaction.issue(|| {
             let mut ops = write.ops.iter();
-            ops.try_for_each(|op| issue(&transaction, op))
+            ops.try_for_each(|op| issue_op(&transaction, op))
         })?;
         transaction.commit();
         transaction.end().await
@@ -428,10 +430,10 @@ impl Disk {
     ///
     /// Returns [`DiskError::Refused`] if the transaction fails, in which case nothing is removed.
     pub async fn wipe(&self) -> Result<(), DiskError> {
-        match self.replace_all(Some(&first_row())).await {
+        match self.replace_all(Some(&initial_row())).await {
             // No space for the initial row, so only clear the tables.
             Err(DiskError::Full) => self.replace_all(None).await,
-            ended => ended,
+            result => result,
         }
     }
 
@@ -440,9 +442,11 @@ impl Disk {
         transaction.issue(|| {
             for table in TABLES {
                 let cleared = transaction.table(table)?.clear();
-                cleared.map_err(|error| refused("clear", &error))?;
+                cleared.map_err(|error| to_disk_error("clear", &error))?;
             }
-            row.map_or(Ok(()), |row| issue(&transaction, &RowOp::Put(row.clone())))
+            row.map_or(Ok(()), |row| {
+                issue_op(&transaction, &RowOp::Put(row.clone()))
+            })
         })?;
         transaction.end().await
     }
@@ -462,7 +466,7 @@ impl Disk {
             let put = transaction
                 .table(Table::Meta.name())?
                 .put(&value, Some(&key));
-            put.map(drop).map_err(|error| refused("put", &error))
+            put.map(drop).map_err(|error| to_disk_error("put", &error))
         })?;
         transaction.end().await
     }
@@ -476,17 +480,17 @@ const fn table_of(op: &RowOp) -> Table {
     }
 }
 
-fn issue(transaction: &Transaction, op: &RowOp) -> Result<(), DiskError> {
+fn issue_op(transaction: &Transaction, op: &RowOp) -> Result<(), DiskError> {
     let table = transaction.table(table_of(op).name())?;
     match op {
         RowOp::Put(row) => table
             .put(&value_to_js(row), Some(&key_to_js(&row.key)))
             .map(drop)
-            .map_err(|error| refused("put", &error)),
+            .map_err(|error| to_disk_error("put", &error)),
         RowOp::Delete(key) => table
             .delete(Query::Key(key_to_js(key)))
             .map(drop)
-            .map_err(|error| refused("delete", &error)),
+            .map_err(|error| to_disk_error("delete", &error)),
         // IndexedDB rejects empty key ranges.
         RowOp::DeleteRange { from, to } if from >= to => Ok(()),
         RowOp::DeleteRange { from, to } => {
@@ -494,13 +498,13 @@ fn issue(transaction: &Transaction, op: &RowOp) -> Result<(), DiskError> {
             KeyRange::bound(&from, &to, Some(false), Some(true))
                 .and_then(|range| table.delete(Query::KeyRange(range)))
                 .map(drop)
-                .map_err(|error| refused("delete a range", &error))
+                .map_err(|error| to_disk_error("delete a range", &error))
         }
     }
 }
 
 /// Writes a row while the database is being created. Returns `None` on failure.
-fn put_first(event: &idb::event::VersionChangeEvent, row: &Row) -> Option<()> {
+fn put_initial_row(event: &idb::event::VersionChangeEvent, row: &Row) -> Option<()> {
     let transaction = idb::Event::target(event).ok()?.transaction()?;
     let table = transaction.object_store(row.key.table().name()).ok()?;
     let put = table.put(&value_to_js(row), Some(&key_to_js(&row.key)));
@@ -508,7 +512,7 @@ fn put_first(event: &idb::event::VersionChangeEvent, row: &Row) -> Option<()> {
 }
 
 /// Aborts the creation of a database, so that it does not exist afterwards.
-fn abort(event: &idb::event::VersionChangeEvent) {
+fn abort_upgrade(event: &idb::event::VersionChangeEvent) {
     let request = idb::Event::target(event).ok();
     if let Some(transaction) = request.and_then(|request| request.transaction()) {
         let _ = transaction.abort();
@@ -516,19 +520,21 @@ fn abort(event: &idb::event::VersionChangeEvent) {
 }
 
 /// Returns the result of a read request. Its transaction must have ended.
-fn results(request: &impl Request) -> Result<Array, DiskError> {
-    let result = request.result().map_err(|error| refused("read", &error))?;
-    result.dyn_into().map_err(|odd| DiskError::Refused {
+fn request_results(request: &impl Request) -> Result<Array, DiskError> {
+    let result = request
+        .result()
+        .map_err(|error| to_disk_error("read", &error))?;
+    result.dyn_into().map_err(|value| DiskError::Refused {
         what: "read",
-        reason: format!("{odd:?} is not an array"),
+        reason: format!("{value:?} is not an array"),
     })
 }
 
 fn factory() -> Result<Factory, DiskError> {
-    Factory::new().map_err(|error| refused("find IndexedDB", &error))
+    Factory::new().map_err(|error| to_disk_error("find IndexedDB", &error))
 }
 
-pub(crate) fn refused(what: &'static str, error: &idb::Error) -> DiskError {
+pub(crate) fn to_disk_error(what: &'static str, error: &idb::Error) -> DiskError {
     if matches!(error, idb::Error::DomException(exception) if is_quota_error(exception)) {
         return DiskError::Full;
     }

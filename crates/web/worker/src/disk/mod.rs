@@ -7,7 +7,7 @@
 mod database;
 mod rows;
 
-pub(crate) use database::refused;
+pub(crate) use database::to_disk_error;
 pub use database::{Database, Disk, Existing};
 pub use rows::{HOOK_KEY, key_from_js, key_to_js, row_from_js, value_to_js};
 

@@ -21,27 +21,27 @@ pub const HOOK_KEY: &str = "hook";
 
 const IDENT_KEY: &str = "ident";
 const LAST_CYCLE_KEY: &str = "last_cycle";
-const BYTES: &str = "bytes";
-const CRC: &str = "crc";
+const BYTES_FIELD: &str = "bytes";
+const CRC_FIELD: &str = "crc";
 
 /// Encodes a row key as an IndexedDB key.
 #[must_use]
 pub fn key_to_js(key: &RowKey) -> JsValue {
-    let region_key = |region: &RegionId| Array::of1(&number(region.get())).into();
+    let region_key = |region: &RegionId| Array::of1(&to_js_number(region.get())).into();
     match key {
         RowKey::StoreIdent => JsValue::from_str(IDENT_KEY),
         RowKey::LastCycle => JsValue::from_str(LAST_CYCLE_KEY),
         RowKey::RaftLog { region, first } => {
-            Array::of2(&number(region.get()), &number(first.get())).into()
+            Array::of2(&to_js_number(region.get()), &to_js_number(first.get())).into()
         }
         RowKey::RaftState { region }
         | RowKey::ApplyState { region }
         | RowKey::RegionState { region } => region_key(region),
         RowKey::Session { region, client } => {
-            Array::of2(&number(region.get()), &number(client.get())).into()
+            Array::of2(&to_js_number(region.get()), &to_js_number(client.get())).into()
         }
         RowKey::Snapshot { region, part } => {
-            Array::of2(&number(region.get()), &number(u64::from(*part))).into()
+            Array::of2(&to_js_number(region.get()), &to_js_number(u64::from(*part))).into()
         }
         RowKey::Scheduler(key) => {
             let (kind, id) = match key {
@@ -49,7 +49,7 @@ pub fn key_to_js(key: &RowKey) -> JsValue {
                 SchedulerKey::Store { store } => (1, store.get()),
                 SchedulerKey::Region { region } => (2, region.get()),
             };
-            Array::of2(&number(kind), &number(id)).into()
+            Array::of2(&to_js_number(kind), &to_js_number(id)).into()
         }
         RowKey::Data { cf, key } => {
             let key = Uint8Array::from(key.as_ref());
@@ -72,50 +72,51 @@ pub fn key_from_js(table: Table, key: &JsValue) -> Result<Option<RowKey>, String
             _ => return Err(format!("{key:?} is not a key of this table")),
         },
         Table::RaftLog => {
-            let [region, first] = parts(key)?;
+            let [region, first] = key_parts(key)?;
             RowKey::RaftLog {
-                region: region_id(&region)?,
-                first: LogIndex::try_from(whole(&first)?).map_err(|error| error.to_string())?,
+                region: parse_region_id(&region)?,
+                first: LogIndex::try_from(parse_u64(&first)?).map_err(|error| error.to_string())?,
             }
         }
         Table::RaftState => RowKey::RaftState {
-            region: only_region(key)?,
+            region: parse_region_key(key)?,
         },
         Table::ApplyState => RowKey::ApplyState {
-            region: only_region(key)?,
+            region: parse_region_key(key)?,
         },
         Table::RegionState => RowKey::RegionState {
-            region: only_region(key)?,
+            region: parse_region_key(key)?,
         },
         Table::Sessions => {
-            let [region, client] = parts(key)?;
+            let [region, client] = key_parts(key)?;
             RowKey::Session {
-                region: region_id(&region)?,
-                client: ClientId::try_from(whole(&client)?).map_err(|error| error.to_string())?,
+                region: parse_region_id(&region)?,
+                client: ClientId::try_from(parse_u64(&client)?)
+                    .map_err(|error| error.to_string())?,
             }
         }
-        Table::Scheduler => RowKey::Scheduler(scheduler_key(key)?),
+        Table::Scheduler => RowKey::Scheduler(parse_scheduler_key(key)?),
         Table::Snapshots => {
-            let [region, part] = parts(key)?;
+            let [region, part] = key_parts(key)?;
             RowKey::Snapshot {
-                region: region_id(&region)?,
-                part: u32::try_from(whole(&part)?).map_err(|error| error.to_string())?,
+                region: parse_region_id(&region)?,
+                part: u32::try_from(parse_u64(&part)?).map_err(|error| error.to_string())?,
             }
         }
         Table::Data => {
-            let [cf, user_key] = parts(key)?;
+            let [cf, user_key] = key_parts(key)?;
             RowKey::Data {
-                cf: column_family(&cf)?,
-                key: binary(&user_key)?,
+                cf: parse_column_family(&cf)?,
+                key: parse_bytes(&user_key)?,
             }
         }
     };
     Ok(Some(found))
 }
 
-fn scheduler_key(key: &JsValue) -> Result<SchedulerKey, String> {
-    let [kind, id] = parts(key)?;
-    let (kind, id) = (whole(&kind)?, whole(&id)?);
+fn parse_scheduler_key(key: &JsValue) -> Result<SchedulerKey, String> {
+    let [kind, id] = key_parts(key)?;
+    let (kind, id) = (parse_u64(&kind)?, parse_u64(&id)?);
     let found = match kind {
         0 if id == 0 => Ok(SchedulerKey::Ids),
         1 => StoreId::try_from(id).map(|store| SchedulerKey::Store { store }),
@@ -131,7 +132,7 @@ pub fn value_to_js(row: &Row) -> JsValue {
     let serializer = serde_wasm_bindgen::Serializer::new().serialize_maps_as_objects(true);
     Readable(row)
         .serialize(&serializer)
-        .expect("names, numbers, text and bytes have a JavaScript form")
+        .expect("row fields are always serializable")
 }
 
 /// Serializes a row as a plain object.
@@ -148,8 +149,8 @@ impl Serialize for Readable<'_> {
                 FieldValue::Text(text) => map.serialize_entry(&field.name, text)?,
             }
         }
-        map.serialize_entry(BYTES, serde_bytes::Bytes::new(&row.value.bytes))?;
-        map.serialize_entry(CRC, &row.value.crc)?;
+        map.serialize_entry(BYTES_FIELD, serde_bytes::Bytes::new(&row.value.bytes))?;
+        map.serialize_entry(CRC_FIELD, &row.value.crc)?;
         map.end()
     }
 }
@@ -167,8 +168,8 @@ pub fn row_from_js(table: Table, key: &JsValue, value: &JsValue) -> Result<Optio
         .dyn_ref()
         .ok_or_else(|| format!("the value of {row_key:?} is not an object"))?;
     let named = |error: String| format!("{row_key:?}: {error}");
-    let bytes = binary(&get(object, BYTES)?).map_err(named)?;
-    let crc = whole(&get(object, CRC)?).map_err(named)?;
+    let bytes = parse_bytes(&get_property(object, BYTES_FIELD)?).map_err(named)?;
+    let crc = parse_u64(&get_property(object, CRC_FIELD)?).map_err(named)?;
     let crc = u32::try_from(crc).map_err(|_| named(format!("{crc} is not a checksum")))?;
     Ok(Some(Row {
         key: row_key,
@@ -177,11 +178,11 @@ pub fn row_from_js(table: Table, key: &JsValue, value: &JsValue) -> Result<Optio
 }
 
 /// The conversion is exact because all stored numbers are below 2^53.
-fn number(value: u64) -> JsValue {
+fn to_js_number(value: u64) -> JsValue {
     JsValue::from_f64(value as f64)
 }
 
-fn whole(value: &JsValue) -> Result<u64, String> {
+fn parse_u64(value: &JsValue) -> Result<u64, String> {
     let is_whole = |number: &f64| number.fract() == 0.0 && (0.0..=MAX_SAFE as f64).contains(number);
     let found = value.as_f64().filter(is_whole);
     found
@@ -189,22 +190,22 @@ fn whole(value: &JsValue) -> Result<u64, String> {
         .ok_or_else(|| format!("{value:?} is not a whole number below 2^53"))
 }
 
-fn region_id(value: &JsValue) -> Result<RegionId, String> {
-    RegionId::try_from(whole(value)?).map_err(|error| error.to_string())
+fn parse_region_id(value: &JsValue) -> Result<RegionId, String> {
+    RegionId::try_from(parse_u64(value)?).map_err(|error| error.to_string())
 }
 
-fn only_region(key: &JsValue) -> Result<RegionId, String> {
-    let [region] = parts(key)?;
-    region_id(&region)
+fn parse_region_key(key: &JsValue) -> Result<RegionId, String> {
+    let [region] = key_parts(key)?;
+    parse_region_id(&region)
 }
 
-fn parts<const N: usize>(key: &JsValue) -> Result<[JsValue; N], String> {
-    let wrong = || format!("{key:?} is not a key of {N} parts");
-    let array: &Array = key.dyn_ref().ok_or_else(wrong)?;
-    array.to_vec().try_into().map_err(|_| wrong())
+fn key_parts<const N: usize>(key: &JsValue) -> Result<[JsValue; N], String> {
+    let invalid = || format!("{key:?} is not a key of {N} parts");
+    let array: &Array = key.dyn_ref().ok_or_else(invalid)?;
+    array.to_vec().try_into().map_err(|_| invalid())
 }
 
-fn column_family(value: &JsValue) -> Result<ColumnFamily, String> {
+fn parse_column_family(value: &JsValue) -> Result<ColumnFamily, String> {
     let name = value.as_string();
     ColumnFamily::ALL
         .into_iter()
@@ -212,7 +213,7 @@ fn column_family(value: &JsValue) -> Result<ColumnFamily, String> {
         .ok_or_else(|| format!("{value:?} is not a column family"))
 }
 
-fn binary(value: &JsValue) -> Result<Bytes, String> {
+fn parse_bytes(value: &JsValue) -> Result<Bytes, String> {
     if let Some(bytes) = value.dyn_ref::<Uint8Array>() {
         Ok(bytes.to_vec().into())
     } else if let Some(buffer) = value.dyn_ref::<ArrayBuffer>() {
@@ -222,6 +223,6 @@ fn binary(value: &JsValue) -> Result<Bytes, String> {
     }
 }
 
-fn get(object: &Object, name: &str) -> Result<JsValue, String> {
+fn get_property(object: &Object, name: &str) -> Result<JsValue, String> {
     Reflect::get(object, &JsValue::from_str(name)).map_err(|error| crate::js::reason(&error))
 }

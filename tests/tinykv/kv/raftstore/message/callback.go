@@ -1,4 +1,4 @@
-// Package message has the way back from a store to its client.
+// Package message provides the callback through which a store responds to a client.
 package message
 
 import (

@@ -1,4 +1,4 @@
-// Package meta has the keys of what a store knows about its regions.
+// Package meta defines the keys of a store's region metadata.
 package meta
 
 import "encoding/binary"
@@ -19,7 +19,7 @@ func RaftLogKey(regionID, index uint64) []byte {
 func RaftStateKey(regionID uint64) []byte  { return key(regionID, 2) }
 func ApplyStateKey(regionID uint64) []byte { return key(regionID, 3) }
 
-// RegionPrefix begins the key of each region's state.
+// RegionPrefix is the prefix of all region state keys.
 var RegionPrefix = []byte{1, 3}
 
 func RegionStateKey(regionID uint64) []byte {

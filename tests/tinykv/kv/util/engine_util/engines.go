@@ -3,10 +3,10 @@ package engine_util
 
 import "github.com/Connor1996/badger"
 
-// Engines are the databases: one has the logs, and the other one the data.
+// Engines holds a store's databases: Kv for the data and Raft for the logs.
 type Engines struct{ Kv, Raft *badger.DB }
 
-// A WriteBatch is written at once. An empty value deletes its key.
+// A WriteBatch is written atomically. An empty value deletes its key.
 type WriteBatch struct{ entries []*badger.Entry }
 
 func KeyWithCF(cf string, key []byte) []byte { return append([]byte(cf+"_"), key...) }

@@ -1,4 +1,4 @@
-// Package eraftpb has the messages of Raft, with the numbers of the course.
+// Package eraftpb defines Raft's messages, with the course's type numbers.
 package eraftpb
 
 import "tinykv/proto/wire"
@@ -17,7 +17,7 @@ type Entry struct {
 	Data        []byte
 }
 
-// A Message names the entry before the new ones, or the last one.
+// In a Message, Index and LogTerm identify the preceding entry, or a candidate's last entry.
 type Message struct {
 	MsgType        MessageType
 	To, From, Term uint64

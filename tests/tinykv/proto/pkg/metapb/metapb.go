@@ -1,4 +1,4 @@
-// Package metapb says who belongs to whom, and which keys a region has.
+// Package metapb defines regions, their key ranges and their peers.
 package metapb
 
 import "tinykv/proto/wire"
@@ -44,19 +44,19 @@ func (r *Region) Unmarshal(data []byte) {
 	})
 }
 
-// pair reads a message with two numbers.
+// pair decodes a message with two integer fields.
 func pair(data []byte) (first, second uint64) {
 	var numbers [3]uint64
 	wire.Fields(data, func(field int, number uint64, _ []byte) { numbers[field] = number })
 	return numbers[1], numbers[2]
 }
 
-// Has tells whether a key is in the region.
+// Has reports whether a key is in the region.
 func (r *Region) Has(key string) bool {
 	return string(r.StartKey) <= key && (len(r.EndKey) == 0 || key < string(r.EndKey))
 }
 
-// PeerOn gives the peer on a store, or nil.
+// PeerOn returns the peer on a store, or nil.
 func (r *Region) PeerOn(store uint64) *Peer {
 	for _, peer := range r.Peers {
 		if peer.StoreId == store {
@@ -66,7 +66,7 @@ func (r *Region) PeerOn(store uint64) *Peer {
 	return nil
 }
 
-// Changes counts the splits and the changes of the members. Each one raises a part of the epoch.
+// Changes returns a counter that increases by one with each split or membership change.
 func (r *Region) Changes() uint64 { return r.RegionEpoch.ConfVer + r.RegionEpoch.Version }
 
 type Peer struct{ Id, StoreId uint64 }

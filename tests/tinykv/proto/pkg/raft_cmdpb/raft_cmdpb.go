@@ -1,4 +1,4 @@
-// Package raft_cmdpb has what clients ask of a store, and its responses.
+// Package raft_cmdpb defines client requests and store responses.
 package raft_cmdpb
 
 import "tinykv/proto/pkg/metapb"

@@ -1,4 +1,4 @@
-// Package raft_serverpb has what stores send to each other, and what they save.
+// Package raft_serverpb defines the messages between stores and their persisted state.
 package raft_serverpb
 
 import (
@@ -20,7 +20,7 @@ func (m *RaftMessage) GetToPeer() *metapb.Peer     { return m.ToPeer }
 func (m *RaftMessage) Marshal() ([]byte, error)    { return json.Marshal(m) }
 func (m *RaftMessage) Unmarshal(data []byte) error { return json.Unmarshal(data, m) }
 
-// A RaftLocalState is what a peer must know after a restart.
+// A RaftLocalState is the Raft state that a peer restores after a restart.
 type RaftLocalState struct {
 	HardState           eraftpb.HardState
 	LastIndex, LastTerm uint64

@@ -32,7 +32,7 @@ use cluster::{
 use plan::TrialPlan;
 use steps::{StepEffects, Transferee};
 
-pub use reproduce::{FixedTrial, fixed_trial_of, lines, run_again, shrink_trial};
+pub use reproduce::{FixedTrial, fixed_trial_of, format_steps, run_again, shrink_trial};
 
 /// The parameters of a trial, which fully determine its outcome.
 #[derive(Debug, Clone, Copy)]
@@ -68,7 +68,7 @@ pub struct Outcome {
     /// Number of events processed.
     pub events: u64,
     /// Virtual time with a leader, in microseconds.
-    pub led_us: u64,
+    pub leader_us: u64,
     /// Terms with two or more candidates and no leader.
     pub split_votes: u64,
     /// Number of requests acknowledged.
@@ -191,7 +191,7 @@ struct TrialRun {
     /// Stores that must stay down.
     kept_down: Vec<StoreId>,
     /// The steps chosen before healing. `None` is a pause in which no action was taken.
-    done: Vec<(VirtualTime, Option<ScriptStep>)>,
+    chosen_steps: Vec<(VirtualTime, Option<ScriptStep>)>,
     /// When the group was healed.
     healed_at: Option<VirtualTime>,
     /// Number of times each kind of fault took effect before healing.
@@ -213,13 +213,13 @@ impl TrialRun {
         let mut checker = Checker::new();
         checker.begin();
         checker.bootstrap(region.id, &plan.setup.first_members(peers));
-        let metrics = SoakMetrics::of(region.id);
+        let metrics = SoakMetrics::new(region.id);
         Self {
             trial: *trial,
             rng: Rng::new(&("deeds", trial.seed)),
             effects: StepEffects::default(),
             kept_down: Vec::new(),
-            done: Vec::new(),
+            chosen_steps: Vec::new(),
             healed_at: None,
             effective_faults: BTreeMap::new(),
             state_lines: None,
@@ -257,7 +257,7 @@ impl TrialRun {
             faults_us: healed.get(),
             settled_us: self.now().since(healed),
             events: self.sim.conductor().event().seq,
-            led_us: self.metrics.led_us(self.now()),
+            leader_us: self.metrics.leader_us(self.now()),
             split_votes: self.metrics.split_votes(),
             requests_done: host.requests_done,
             effective_faults: self.effective_faults.clone(),
@@ -278,17 +278,17 @@ impl TrialRun {
     /// Runs faults, operator steps and client commands until enough messages have been delivered.
     fn run_faults(&mut self) -> Result<(), Reason> {
         let (mut step_at, mut submit_at) = (VirtualTime::ZERO, VirtualTime::ZERO);
-        let end = VirtualTime::new(self.plan.longest_ms * US_PER_MS);
+        let end = VirtualTime::new(self.plan.max_duration_ms * US_PER_MS);
         while self.sim.counts().messages < self.trial.messages && self.now() < end {
             let next = step_at.min(submit_at).min(end);
             self.stop_at(next)?;
             if self.now() >= step_at {
                 self.take_step();
-                step_at = self.pause(self.plan.step_pause_ms);
+                step_at = self.random_deadline(self.plan.step_pause_ms);
             }
             if self.now() >= submit_at {
                 self.submit();
-                submit_at = self.pause(self.plan.submit_pause_ms);
+                submit_at = self.random_deadline(self.plan.submit_pause_ms);
             }
         }
         self.add_last_fault()
@@ -324,12 +324,12 @@ impl TrialRun {
     fn stop_at(&mut self, until: VirtualTime) -> Result<(), Reason> {
         self.advance_to(until)?;
         if self.healed_at.is_none() {
-            self.done.push((self.now(), None));
+            self.chosen_steps.push((self.now(), None));
         }
         Ok(())
     }
 
-    fn pause(&mut self, (min, max): (u64, u64)) -> VirtualTime {
+    fn random_deadline(&mut self, (min, max): (u64, u64)) -> VirtualTime {
         self.now().plus(self.rng.between(min, max) * US_PER_MS)
     }
 
@@ -337,7 +337,7 @@ impl TrialRun {
     fn act(&mut self, action: Action) {
         if self.healed_at.is_none() {
             let script_step = ScriptStep::Act(action.clone());
-            self.done.push((self.now(), Some(script_step)));
+            self.chosen_steps.push((self.now(), Some(script_step)));
         }
         drop(self.sim.act(action));
     }
@@ -345,9 +345,9 @@ impl TrialRun {
     /// Advances time to `until`, and checks the invariants after each step.
     fn advance_to(&mut self, until: VirtualTime) -> Result<(), Reason> {
         loop {
-            let went_on = self.sim.advance(until);
+            let advanced = self.sim.advance(until);
             self.check_invariants()?;
-            if !went_on {
+            if !advanced {
                 return Ok(());
             }
         }
@@ -356,23 +356,23 @@ impl TrialRun {
     fn check_invariants(&mut self) -> Result<(), Reason> {
         let observed = self.sim.take_observed();
         if let Some(lines) = &mut self.state_lines {
-            lines.take(&self.sim, &observed);
-            return observed.iter().find_map(stopped).map_or(Ok(()), Err);
+            lines.record(&self.sim, &observed);
+            return observed.iter().find_map(stop_reason).map_or(Ok(()), Err);
         }
-        self.metrics.take(&observed);
+        self.metrics.record(&observed);
         check_events(&mut self.checker, &observed).map_err(Reason::Violation)?;
         let mut last = None;
-        for seen in &observed {
-            if let Some(reason) = stopped(seen) {
+        for event in &observed {
+            if let Some(reason) = stop_reason(event) {
                 return Err(reason);
             }
-            if last != Some(seen.store) {
-                self.check_follower_progress(seen.store)?;
+            if last != Some(event.store) {
+                self.check_follower_progress(event.store)?;
                 if self.trial.strict {
-                    self.check_messages(seen.store)?;
+                    self.check_messages(event.store)?;
                 }
             }
-            last = Some(seen.store);
+            last = Some(event.store);
         }
         Ok(())
     }
@@ -394,19 +394,19 @@ impl TrialRun {
         let moment = self.sim.conductor().moment();
         let region = self.sim.conductor().region().id;
         let (limits, checker) = (&self.plan.setup.limits, &mut self.checker);
-        let judged = self.sim.node(store).and_then(|node| {
+        let result = self.sim.node(store).and_then(|node| {
             progress_probe::with_progress(region, node.raft(), limits, |progress| {
                 checker.observe(moment, store, Observation::Progress(progress))
             })
         });
-        judged.unwrap_or(Ok(())).map_err(Reason::Violation)
+        result.unwrap_or(Ok(())).map_err(Reason::Violation)
     }
 }
 
-fn stopped(seen: &Observed) -> Option<Reason> {
-    let HostEvent::Stopped(stop) = &seen.host_event else {
+fn stop_reason(event: &Observed) -> Option<Reason> {
+    let HostEvent::Stopped(stop) = &event.host_event else {
         return None;
     };
-    let (store, stop) = (seen.store, stop.clone());
+    let (store, stop) = (event.store, stop.clone());
     Some(Reason::Stopped { store, stop })
 }

@@ -22,10 +22,10 @@ use cluster::{
 };
 
 /// How long the script injects faults, in virtual time.
-const FAULTS_MS: u64 = 60_000;
-/// Upper bound on the virtual time before healing. It exceeds `FAULTS_MS` because a group that
+const FAULT_PHASE_MS: u64 = 60_000;
+/// Upper bound on the virtual time before healing. It exceeds `FAULT_PHASE_MS` because a group that
 /// lacks a quorum for long needs more time to exchange enough messages.
-const LONGEST_MS: u64 = 10 * FAULTS_MS;
+const MAX_DURATION_MS: u64 = 10 * FAULT_PHASE_MS;
 
 /// The random choices of a trial, drawn from its seed.
 pub(super) struct TrialPlan {
@@ -38,7 +38,7 @@ pub(super) struct TrialPlan {
     /// Fraction of commands that are writes, in thousandths. With few writes, a briefly partitioned
     /// store stays up to date.
     pub(super) write_permille: u64,
-    pub(super) longest_ms: u64,
+    pub(super) max_duration_ms: u64,
 }
 
 /// A step of the simulated operator.
@@ -60,7 +60,7 @@ pub(super) enum StepKind {
 
 /// Each step with its probability of being enabled (in thousandths) and its weight in `step_kinds`.
 /// Membership changes are never enabled for MIT 6.824.
-const STEPS: [(StepKind, u64, u64); 8] = [
+const STEP_WEIGHTS: [(StepKind, u64, u64); 8] = [
     (StepKind::Change, 800, 5),
     (StepKind::Transfer, 700, 3),
     (StepKind::TransferToUnreachable, 500, 2),
@@ -80,12 +80,12 @@ impl TrialPlan {
             .filter(|_| rng.chance(600))
             .collect();
         // Use a separate RNG so that seeds without these faults produce unchanged trials.
-        let mut machines = Rng::new(&("machines", trial.seed, trial.preset));
-        let has_more = machines.chance(400);
-        let more = FaultKind::OF_GROUPS.into_iter();
-        kinds.extend(more.filter(|_| machines.chance(500) && has_more));
+        let mut machine_rng = Rng::new(&("machines", trial.seed, trial.preset));
+        let has_more = machine_rng.chance(400);
+        let more = FaultKind::GROUP_FAULTS.into_iter();
+        kinds.extend(more.filter(|_| machine_rng.chance(500) && has_more));
         // Few groups install a snapshot, so this fault must be planned more often than others.
-        if machines.chance(500) && !kinds.contains(&FaultKind::SnapshotCrash) {
+        if machine_rng.chance(500) && !kinds.contains(&FaultKind::SnapshotCrash) {
             kinds.push(FaultKind::SnapshotCrash);
         }
         let longest = rng.between(300, 1_500);
@@ -97,7 +97,7 @@ impl TrialPlan {
             // Leases tolerate a clock rate difference of less than 10%.
             drift_permille: 40,
         };
-        let until = VirtualTime::new(FAULTS_MS * US_PER_MS);
+        let until = VirtualTime::new(FAULT_PHASE_MS * US_PER_MS);
         let mut host = if rng.chance(300) {
             HostConfig::unreliable(trial.seed)
         } else {
@@ -129,7 +129,7 @@ impl TrialPlan {
             step_pause_ms: (10, step_pause),
             submit_pause_ms: (1, submit_pause),
             write_permille,
-            longest_ms: LONGEST_MS,
+            max_duration_ms: MAX_DURATION_MS,
         }
     }
 }
@@ -158,10 +158,10 @@ fn draw_settings(trial: &Trial, rng: &mut Rng) -> Settings {
 fn draw_wide_drift(trial: &Trial, settings: &Settings) -> Vec<(VirtualTime, ScriptStep)> {
     let mut rng = Rng::new(&("clocks", trial.seed));
     let mut script = Vec::new();
-    for ms in (0..FAULTS_MS).step_by(300).chain([FAULTS_MS]) {
+    for ms in (0..FAULT_PHASE_MS).step_by(300).chain([FAULT_PHASE_MS]) {
         for store in (1..=settings.stores).map(StoreId::new) {
             let rate = match rng.chance(500) {
-                _ if ms == FAULTS_MS => ClockRate::TRUE,
+                _ if ms == FAULT_PHASE_MS => ClockRate::NORMAL,
                 true => ClockRate::HALF,
                 false => ClockRate::DOUBLE,
             };
@@ -220,9 +220,9 @@ fn draw_setup(trial: &Trial, settings: &Settings, rng: &mut Rng) -> GroupSetup {
 
 fn draw_steps(preset: Preset, rng: &mut Rng) -> Vec<StepKind> {
     let mut step_kinds = Vec::new();
-    for (kind, permille, times) in STEPS {
-        let is_in = rng.chance(permille);
-        if is_in && (kind != StepKind::Change || preset != Preset::Mit6824) {
+    for (kind, permille, times) in STEP_WEIGHTS {
+        let is_enabled = rng.chance(permille);
+        if is_enabled && (kind != StepKind::Change || preset != Preset::Mit6824) {
             step_kinds.extend((0..times).map(|_| kind));
         }
     }

@@ -1,4 +1,4 @@
-//! Writes a failing trial as a list of steps, which can be run again and made smaller.
+//! Converts a failing trial to a list of steps that can be rerun and shrunk.
 
 use std::ptr;
 
@@ -18,11 +18,11 @@ pub struct FixedTrial {
 }
 
 impl TrialRun {
-    /// All faults so far as one list, with those of the script.
+    /// Returns all faults so far, including the scripted ones, as one list.
     fn reproduction(&self) -> Reproduction {
         let end = self.healed_at.unwrap_or_else(|| self.now());
         let config = &self.plan.config;
-        let (steps, last) = list_steps(&config.script, &self.done, end);
+        let (steps, last) = list_steps(&config.script, &self.chosen_steps, end);
         Reproduction {
             seed: config.cluster.settings.seed,
             stores: config.cluster.settings.stores,
@@ -32,7 +32,7 @@ impl TrialRun {
     }
 
     /// Runs a fixed list of faults.
-    fn follow(&mut self, run: &Reproduction) -> Result<(), Reason> {
+    fn run_steps(&mut self, run: &Reproduction) -> Result<(), Reason> {
         for step in &run.steps {
             if let Some(pause_us) = step.pause_us {
                 self.advance_to(self.now().plus(pause_us))?;
@@ -53,7 +53,7 @@ impl TrialRun {
     }
 }
 
-/// The steps of a failing trial. `None` if it does not fail.
+/// Returns the steps of a failing trial, or `None` if it passes.
 #[must_use]
 pub fn fixed_trial_of(trial: &Trial) -> Option<(FixedTrial, Failure)> {
     let mut trial_run = TrialRun::new(trial);
@@ -70,7 +70,7 @@ pub fn fixed_trial_of(trial: &Trial) -> Option<(FixedTrial, Failure)> {
 ///
 /// # Errors
 ///
-/// The first [`Failure`].
+/// Returns the first [`Failure`].
 pub fn run_again(trial: &Trial, fixed: &FixedTrial) -> Result<Outcome, Failure> {
     let mut plan = TrialPlan::draw(trial);
     plan.config.script.clear();
@@ -83,7 +83,7 @@ pub fn run_again(trial: &Trial, fixed: &FixedTrial) -> Result<Outcome, Failure> 
     let voters = plan.setup.first_voters;
     plan.setup.first_voters = voters.map(|voters| voters.min(fixed.run.stores));
     let mut trial_run = TrialRun::with_plan(trial, plan);
-    let result = trial_run.follow(&fixed.run).and_then(|()| {
+    let result = trial_run.run_steps(&fixed.run).and_then(|()| {
         trial_run.end_faults();
         if fixed.settles {
             trial_run.settle()?;
@@ -127,8 +127,8 @@ pub fn shrink_trial(trial: &Trial, budget: u32) -> Option<(FixedTrial, Shrunk, F
     Some((FixedTrial { run, settles }, shrunk, failure))
 }
 
-/// Describes the steps, one in a line.
+/// Formats each step as one line.
 #[must_use]
-pub fn lines(run: &Reproduction) -> Vec<String> {
+pub fn format_steps(run: &Reproduction) -> Vec<String> {
     run.steps.iter().map(ToString::to_string).collect()
 }

@@ -51,19 +51,19 @@ impl TrialRun {
     /// Some groups apply only a few entries at a time, so the timeout restarts whenever the slowest
     /// member makes progress on the entries that existed when the wait began.
     fn converge(&mut self, value: Option<&Bytes>, timeouts: u64) -> Result<(), Reason> {
-        let time_limit = timeouts * self.timeout_us();
+        let time_limit = timeouts * self.election_timeout_us();
         let mut end = self.now().plus(time_limit);
         let nodes = self.stores().into_iter();
         let nodes = nodes.filter_map(|store| self.sim.node(store));
         let backlog = nodes.map(|node| node.raft().log().last_index()).max();
-        let mut applied = self.least_applied();
-        for look in 0.. {
-            if look % POLLS_PER_ACTION == 0 {
-                self.operate(value);
+        let mut applied = self.min_applied();
+        for poll in 0.. {
+            if poll % POLLS_PER_ACTION == 0 {
+                self.drive_convergence(value);
             }
             let until = self.now().plus(POLL_INTERVAL_MS * US_PER_MS);
             self.advance_to(until)?;
-            let now_applied = self.least_applied();
+            let now_applied = self.min_applied();
             if now_applied > applied && now_applied < backlog {
                 applied = now_applied;
                 end = self.now().plus(time_limit);
@@ -79,14 +79,14 @@ impl TrialRun {
     }
 
     /// The applied index of the slowest member.
-    fn least_applied(&self) -> Option<LogIndex> {
+    fn min_applied(&self) -> Option<LogIndex> {
         let members = self.members().into_iter();
         let nodes = members.filter_map(|store| self.sim.node(store));
         nodes.map(|node| node.raft().applied_index()).min()
     }
 
     /// The minimum election timeout, in microseconds.
-    fn timeout_us(&self) -> u64 {
+    fn election_timeout_us(&self) -> u64 {
         let settings = self.sim.conductor().settings();
         settings.election_ticks * settings.tick_ms * US_PER_MS
     }
@@ -110,12 +110,12 @@ impl TrialRun {
             .stores()
             .into_iter()
             .filter(|store| !behind.contains(store));
-        let ways = ahead.flat_map(|one| behind.iter().map(move |other| (one, *other)));
+        let ways = ahead.flat_map(|from| behind.iter().map(move |other| (from, *other)));
         let ways = ways.collect();
         self.act(Action::Block { ways });
         let value = self.next_value();
-        self.operate(Some(&value));
-        self.wait(self.timeout_us() / 2 / US_PER_MS)?;
+        self.drive_convergence(Some(&value));
+        self.wait(self.election_timeout_us() / 2 / US_PER_MS)?;
         others.pop();
         others.push(leader);
         for store in &others {
@@ -130,8 +130,8 @@ impl TrialRun {
     }
 
     fn heal(&mut self) {
-        let usual = self.plan.config.cluster.settings;
-        self.sim.heal(&usual);
+        let initial = self.plan.config.cluster.settings;
+        self.sim.heal(&initial);
         self.start_all();
     }
 
@@ -146,7 +146,7 @@ impl TrialRun {
 
     /// Drives the group toward convergence: leaves an explicit joint configuration, stops removed
     /// peers (which TinyKV would destroy), starts all members, and writes `value`.
-    fn operate(&mut self, value: Option<&Bytes>) {
+    fn drive_convergence(&mut self, value: Option<&Bytes>) {
         // Repeat the write, because a new leader that appends no no-op needs one to commit entries
         // from earlier terms.
         if let Some(value) = value.cloned() {
@@ -185,7 +185,7 @@ impl TrialRun {
     }
 
     /// Returns the leader's applied index if it has applied `value`.
-    fn is_written(&self, value: &Bytes) -> Option<LogIndex> {
+    fn applied_index_with(&self, value: &Bytes) -> Option<LogIndex> {
         let (store, raft) = self.leader()?;
         let data = self.sim.node(store)?.data();
         let found = data.get(&(ColumnFamily::Default, FINAL_KEY)) == Some(value);
@@ -195,7 +195,7 @@ impl TrialRun {
     /// Checks convergence. Returns `None` if there is no leader or it has not applied `value` yet.
     fn converged(&mut self, value: Option<&Bytes>) -> Option<Result<(), Reason>> {
         let written = match value {
-            Some(value) => self.is_written(value)?,
+            Some(value) => self.applied_index_with(value)?,
             None => self.leader()?.1.commit(),
         };
         Some(self.check_converged(written, &self.members()))
@@ -219,10 +219,10 @@ impl TrialRun {
             stores,
             written,
         };
-        let judged = self
+        let result = self
             .checker
             .converged(self.sim.conductor().moment(), &input);
-        judged.map_err(Reason::Violation)
+        result.map_err(Reason::Violation)
     }
 }
 

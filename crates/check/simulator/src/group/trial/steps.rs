@@ -71,7 +71,7 @@ impl TrialRun {
 
     /// Reverts expired steps and takes a new random one.
     pub(super) fn take_step(&mut self) {
-        self.undo();
+        self.revert_expired();
         let kind = self.rng.pick(&self.plan.step_kinds);
         let stores = self.stores();
         let some_store = self.rng.pick(&stores);
@@ -79,7 +79,7 @@ impl TrialRun {
             return;
         };
         match kind {
-            StepKind::Change => self.change(),
+            StepKind::Change => self.change_membership(),
             StepKind::Transfer => self.transfer(Transferee::Connected),
             StepKind::TransferToUnreachable => {
                 let cannot_receive = self.rng.chance(500);
@@ -93,11 +93,11 @@ impl TrialRun {
             StepKind::Campaign => self.admin(store, AdminCommand::Campaign),
             StepKind::Forget => self.admin(store, AdminCommand::ForgetLeader),
             StepKind::CrashLeader => self.crash_leader(),
-            StepKind::CutFromLeader => self.cut_between(store),
+            StepKind::CutFromLeader => self.cut_from_leader(store),
         }
     }
 
-    fn undo(&mut self) {
+    fn revert_expired(&mut self) {
         let now = self.now();
         let due = self.effects.crashed.extract_if(.., |_, at| *at <= now);
         let due: Vec<StoreId> = due.map(|(store, _)| store).collect();
@@ -112,9 +112,9 @@ impl TrialRun {
 
     fn crash_leader(&mut self) {
         if let Some(store) = self.leader().map(|(store, _)| store) {
-            let back = self.pause((5, 400));
+            let restart_at = self.random_deadline((5, 400));
             self.act(Action::Crash { store });
-            self.effects.crashed.insert(store, back);
+            self.effects.crashed.insert(store, restart_at);
         }
     }
 
@@ -140,18 +140,20 @@ impl TrialRun {
         let Some(to) = self.rng.pick(&others) else {
             return;
         };
-        let one = StoreId::new(to.get());
-        let others = self.stores().into_iter().filter(|other| *other != one);
+        let target = StoreId::new(to.get());
+        let others = self.stores().into_iter().filter(|other| *other != target);
         match transferee {
             Transferee::Connected => {}
-            Transferee::CannotReceive => self.block(others.map(|other| (other, one)).collect(), 2),
-            Transferee::CannotSend => self.block(others.map(|other| (one, other)).collect(), 2),
+            Transferee::CannotReceive => {
+                self.block(others.map(|other| (other, target)).collect(), 2)
+            }
+            Transferee::CannotSend => self.block(others.map(|other| (target, other)).collect(), 2),
         }
         self.admin(store, AdminCommand::TransferLeader { to });
     }
 
     /// Blocks the links between the leader and another store. All other stores still reach both.
-    fn cut_between(&mut self, other: StoreId) {
+    fn cut_from_leader(&mut self, other: StoreId) {
         if let Some(leader) = self.leader().map(|(store, _)| store) {
             self.block(vec![(leader, other), (other, leader)], 4);
             // The other store may start an election before its timeout.
@@ -169,7 +171,7 @@ impl TrialRun {
         self.effects.blocked_until = Some(self.now().plus(ms * US_PER_MS));
     }
 
-    fn change(&mut self) {
+    fn change_membership(&mut self) {
         let Some((store, raft)) = self.leader() else {
             return;
         };
@@ -209,18 +211,18 @@ impl TrialRun {
                 break;
             };
             rest.retain(|other| *other != peer);
-            let is_first = self.rng.chance(600);
+            let prefers_voter_change = self.rng.chance(600);
             let step = if conf_state.is_voter(peer) {
                 if voters <= 2 {
                     continue;
                 }
                 voters -= 1;
-                if is_first {
+                if prefers_voter_change {
                     SingleChange::Remove(peer)
                 } else {
                     SingleChange::AddLearner(peer)
                 }
-            } else if is_first || conf_state.contains(peer) {
+            } else if prefers_voter_change || conf_state.contains(peer) {
                 voters += 1;
                 SingleChange::AddVoter(peer)
             } else {
@@ -242,8 +244,8 @@ impl TrialRun {
         };
         // Send gets to a random store, since followers may serve them.
         let stores = self.stores();
-        let somewhere = self.rng.pick(&stores);
-        let via = somewhere.filter(|_| matches!(command, Command::Get { .. }));
+        let random_store = self.rng.pick(&stores);
+        let via = random_store.filter(|_| matches!(command, Command::Get { .. }));
         self.act(Action::Submit { command, via });
     }
 

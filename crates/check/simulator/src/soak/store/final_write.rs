@@ -8,7 +8,7 @@ use types::{
 };
 
 /// The term and the commit index of a group's leader.
-pub(super) type Lead = (Term, LogIndex);
+pub(super) type LeaderState = (Term, LogIndex);
 
 /// Tracks the final write, which must succeed before a group counts as converged.
 ///
@@ -19,23 +19,26 @@ pub(super) type Lead = (Term, LogIndex);
 pub(super) struct FinalWrite {
     /// Write attempts under the current leader.
     pub(super) tried: BTreeSet<OperationId>,
-    done: Option<Lead>,
+    done: Option<LeaderState>,
     /// The term of the last known leader.
-    led: Option<Term>,
+    leader_term: Option<Term>,
 }
 
 impl FinalWrite {
     /// Updates the state from the current leader and whether any attempt was acknowledged.
-    pub(super) fn update(&mut self, lead: Option<Lead>, is_answered: bool) {
-        let Some((term, commit)) = lead else {
+    pub(super) fn update(&mut self, leader: Option<LeaderState>, is_acked: bool) {
+        let Some((term, commit)) = leader else {
             return;
         };
         // After a leader change, the acknowledgment may have come from the old leader.
-        let is_new = self.led.replace(term).is_some_and(|before| before < term);
-        if is_new && (is_answered || self.done.is_some()) {
+        let is_new = self
+            .leader_term
+            .replace(term)
+            .is_some_and(|before| before < term);
+        if is_new && (is_acked || self.done.is_some()) {
             self.tried.clear();
             self.done = None;
-        } else if is_answered && self.done.is_none() {
+        } else if is_acked && self.done.is_none() {
             self.done = Some((term, commit));
         }
     }
@@ -50,18 +53,18 @@ impl FinalWrite {
 mod tests {
     use super::*;
 
-    fn lead(term: u64, commit: u64) -> Option<Lead> {
+    fn leader_state(term: u64, commit: u64) -> Option<LeaderState> {
         Some((Term::new(term), LogIndex::new(commit)))
     }
 
     #[test]
     fn write_completes_when_acked_with_leader() {
         let mut write = FinalWrite::default();
-        write.update(lead(8, 474), false);
+        write.update(leader_state(8, 474), false);
         write.update(None, true);
         assert_eq!(write.written(), None);
-        write.update(lead(8, 475), true);
-        write.update(lead(8, 480), true);
+        write.update(leader_state(8, 475), true);
+        write.update(leader_state(8, 480), true);
         write.update(None, true);
         assert_eq!(write.written(), Some(LogIndex::new(475)));
     }
@@ -69,23 +72,23 @@ mod tests {
     #[test]
     fn ack_during_leader_change_is_discarded() {
         let mut write = FinalWrite::default();
-        write.update(lead(38, 25), false);
+        write.update(leader_state(38, 25), false);
         write.tried.insert(OperationId::new(1));
-        write.update(lead(39, 25), true);
+        write.update(leader_state(39, 25), true);
         assert_eq!(write.written(), None);
-        assert!(write.tried.is_empty(), "another write is asked for");
+        assert!(write.tried.is_empty(), "a new write should be required");
     }
 
     #[test]
     fn leader_change_requires_another_write() {
         let mut write = FinalWrite::default();
         write.tried.insert(OperationId::new(1));
-        write.update(lead(8, 475), true);
-        write.update(lead(10, 474), true);
+        write.update(leader_state(8, 475), true);
+        write.update(leader_state(10, 474), true);
         assert_eq!(write.written(), None);
         assert!(
             write.tried.is_empty(),
-            "the answer to the former write counts again"
+            "attempts under the old leader should be discarded"
         );
     }
 }

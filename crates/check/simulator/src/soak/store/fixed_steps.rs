@@ -1,4 +1,4 @@
-//! The faults of a store run as a fixed list, and runs with such a list.
+//! Converts a store run's faults to a fixed list of steps, and reruns such lists.
 
 use types::{
     id::StoreId,
@@ -42,7 +42,7 @@ impl Plan {
     }
 
     /// Describes the cluster with these faults in one line.
-    pub(in super::super) fn in_words(&self, run: &Reproduction) -> String {
+    pub(in super::super) fn describe(&self, run: &Reproduction) -> String {
         let plan = self.with_faults(run);
         let (settings, clients) = (plan.config.cluster.settings, plan.clients);
         let core: Vec<String> = plan.core.iter().map(ToString::to_string).collect();
@@ -66,7 +66,7 @@ impl SoakRun {
             Some(_) => (self.plan.until, self.plan.until),
             None => (self.now(), self.now().plus(US_PER_MS)),
         };
-        let (mut steps, last) = list_steps(&self.plan.config.script, &self.done, end);
+        let (mut steps, last) = list_steps(&self.plan.config.script, &self.chosen_steps, end);
         steps.push(Step {
             pause_us: Some(until.since(last)),
             script_step: None,
@@ -81,7 +81,7 @@ impl SoakRun {
     }
 
     /// Runs a fixed list of steps instead of random ones.
-    pub(super) fn follow(&mut self, steps: Vec<Step>) -> Result<(), Reason> {
+    pub(super) fn run_steps(&mut self, steps: Vec<Step>) -> Result<(), Reason> {
         for Step {
             pause_us,
             script_step,
@@ -93,7 +93,7 @@ impl SoakRun {
             match script_step {
                 None => {}
                 Some(ScriptStep::Act(action)) => {
-                    self.operator.note_request(&action);
+                    self.operator.record_request(&action);
                     self.act(action);
                     self.check_invariants()?;
                 }

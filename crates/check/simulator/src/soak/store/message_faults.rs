@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use types::{
     action::{Action, MessageAction},
-    event::MadeBy,
+    event::OutputId,
     frame::MessageFrame,
     time::{US_PER_MS, VirtualTime},
 };
@@ -14,9 +14,9 @@ use crate::FaultKind;
 use cluster::rng::Rng;
 
 /// The `(min, max)` interval between message faults.
-const PAUSE_MS: (u64, u64) = (40, 400);
+const INTERVAL_MS: (u64, u64) = (40, 400);
 /// The `(min, max)` time for which a message is held or delayed.
-const LASTS_MS: (u64, u64) = (1, 1_500);
+const DURATION_MS: (u64, u64) = (1, 1_500);
 
 /// Holds, drops, delays and duplicates single messages.
 #[derive(Debug)]
@@ -24,9 +24,9 @@ pub(super) struct MessageFaults {
     rng: Rng,
     kinds: Vec<FaultKind>,
     /// Held messages, and when to release them.
-    held: BTreeMap<(MadeBy, bool), VirtualTime>,
+    held: BTreeMap<(OutputId, bool), VirtualTime>,
     /// Number of times each kind of fault was injected.
-    pub(super) done: BTreeMap<FaultKind, u64>,
+    pub(super) counts: BTreeMap<FaultKind, u64>,
 }
 
 impl MessageFaults {
@@ -35,7 +35,7 @@ impl MessageFaults {
             rng: Rng::new(&("hands", seed)),
             kinds,
             held: BTreeMap::new(),
-            done: BTreeMap::new(),
+            counts: BTreeMap::new(),
         }
     }
 
@@ -49,15 +49,15 @@ impl SoakRun {
     /// multi-raft run, a simulated operator also changes the regions.
     pub(super) fn run_faults(&mut self) -> Result<(), Reason> {
         if let Some(steps) = self.plan.fixed_steps.take() {
-            return self.follow(steps);
+            return self.run_steps(steps);
         }
         let is_idle = self.message_faults.kinds.is_empty() && self.operator.is_idle();
         while !is_idle && self.now() < self.plan.until {
-            let pause = self.message_faults.draw(PAUSE_MS) * US_PER_MS;
+            let pause = self.message_faults.draw(INTERVAL_MS) * US_PER_MS;
             self.advance_to(self.now().plus(pause).min(self.plan.until))?;
-            self.done.push((self.now(), None));
-            self.handle();
-            self.operate();
+            self.chosen_steps.push((self.now(), None));
+            self.inject_message_fault();
+            self.issue_random_command();
             // An action can violate an invariant before time passes.
             self.check_invariants()?;
         }
@@ -65,41 +65,41 @@ impl SoakRun {
     }
 
     /// Releases held messages that are due, and injects one new message fault.
-    fn handle(&mut self) {
+    fn inject_message_fault(&mut self) {
         let now = self.now();
         let due = self
             .message_faults
             .held
             .extract_if(.., |_, until| *until <= now);
-        let due: Vec<(MadeBy, bool)> = due.map(|(name, _)| name).collect();
-        for name in due {
-            self.action(name, MessageAction::Release);
+        let due: Vec<(OutputId, bool)> = due.map(|(key, _)| key).collect();
+        for key in due {
+            self.act_on_message(key, MessageAction::Release);
         }
         let kind = self.message_faults.rng.pick(&self.message_faults.kinds);
         let mut messages = self.sim.conductor_mut().frame().messages;
         messages.retain(|message: &MessageFrame| message.held.is_none());
         let message = self.message_faults.rng.pick(&messages);
-        let ms = self.message_faults.draw(LASTS_MS);
+        let ms = self.message_faults.draw(DURATION_MS);
         let (Some(kind), Some(message)) = (kind, message) else {
             return;
         };
-        let name = (message.id, message.duplicate);
+        let key = (message.id, message.duplicate);
         let action = match kind {
             FaultKind::HoldMessage => MessageAction::Hold,
             FaultKind::DropMessage => MessageAction::Drop,
             FaultKind::DelayMessage => MessageAction::Delay { ms },
             _ => MessageAction::Double,
         };
-        if self.action(name, action) {
-            *self.message_faults.done.entry(kind).or_default() += 1;
+        if self.act_on_message(key, action) {
+            *self.message_faults.counts.entry(kind).or_default() += 1;
             if action == MessageAction::Hold {
                 let until = now.plus(ms * US_PER_MS);
-                self.message_faults.held.insert(name, until);
+                self.message_faults.held.insert(key, until);
             }
         }
     }
 
-    fn action(&mut self, (id, duplicate): (MadeBy, bool), action: MessageAction) -> bool {
+    fn act_on_message(&mut self, (id, duplicate): (OutputId, bool), action: MessageAction) -> bool {
         let action = Action::Message {
             id,
             duplicate,

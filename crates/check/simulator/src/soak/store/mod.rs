@@ -3,8 +3,8 @@
 
 mod final_write;
 mod fixed_steps;
+mod membership;
 mod message_faults;
-mod newest;
 mod operator;
 mod plan;
 mod progress;
@@ -28,14 +28,14 @@ use crate::FaultKind;
 use cluster::{
     HostEvent, Observed, RuleRegistries, Server,
     checker_adapter::{check_events, new_checker},
-    key_of,
+    decode_key,
     sim::{ScriptStep, Simulation},
 };
 use message_faults::MessageFaults;
 use operator::Operator;
 use plan::LastingFault;
 use reason::Reason;
-use text::in_words;
+use text::format_operation;
 
 pub(super) use plan::Plan;
 pub(super) use shrink::{run_again, shrink};
@@ -44,14 +44,14 @@ pub(super) use shrink::{run_again, shrink};
 /// ones have many unknown outcomes on one key.
 const BUDGET: Budget = Budget {
     steps: 1_000_000_000,
-    remembered: 1 << 21,
+    cache_size: 1 << 21,
 };
 /// Maximum number of preceding operations shown with a linearizability failure.
-const SHOWN: usize = 30;
+const MAX_TRACE_OPERATIONS: usize = 30;
 
 /// Runs a cluster of stores with this seed, and with the injected bug if there is one.
 pub(super) fn run(seed: u64, profile: Profile, bug: Option<InjectedBug>, report: &mut SeedReport) {
-    let mut soak_run = SoakRun::with_rules(Plan::of(seed, profile, bug), bug);
+    let mut soak_run = SoakRun::with_rules(Plan::for_seed(seed, profile, bug), bug);
     let end = soak_run.execute();
     soak_run.fill_report(report);
     let failed = match end {
@@ -108,7 +108,7 @@ struct SoakRun {
     /// A counter that makes each value written by the verification clients unique.
     written_values: u64,
     /// The steps chosen before healing. `None` is a pause in which no action was taken.
-    done: Vec<(VirtualTime, Option<ScriptStep>)>,
+    chosen_steps: Vec<(VirtualTime, Option<ScriptStep>)>,
     /// The run ends at this event.
     stops_at: u64,
 }
@@ -124,7 +124,7 @@ impl SoakRun {
         sim.conductor_mut().stop_recording();
         let region = sim.conductor().region();
         let checker = new_checker(region);
-        let metrics = SoakMetrics::of(region.id);
+        let metrics = SoakMetrics::new(region.id);
         let seed = plan.config.host.seed;
         let message_faults = MessageFaults::new(seed, plan.message_faults.clone());
         let operator = Operator::new(seed, plan.region_commands.clone());
@@ -140,7 +140,7 @@ impl SoakRun {
             corrupt_starts: 0,
             returned_stores: 0,
             written_values: 0,
-            done: Vec::new(),
+            chosen_steps: Vec::new(),
             stops_at: u64::MAX,
         }
     }
@@ -159,10 +159,10 @@ impl SoakRun {
     /// that rejoins with a new ID uses the correct rules.
     fn inject_bug(&mut self, bug: &InjectedBug) {
         let mut machines = Vec::new();
-        if bug.rule_registries.stores.knows(bug.name) {
+        if bug.rule_registries.stores.contains(bug.name) {
             machines = self.store_ids();
         }
-        if bug.rule_registries.scheduler.knows(bug.name) {
+        if bug.rule_registries.scheduler.contains(bug.name) {
             machines.push(StoreId::SCHEDULER);
         }
         for store in machines {
@@ -182,7 +182,7 @@ impl SoakRun {
     fn execute(&mut self) -> Result<End, Reason> {
         self.run_faults()?;
         self.effective_faults = Some(crate::effective_faults(&self.sim));
-        self.returned_stores = self.replacements();
+        self.returned_stores = self.count_replacements();
         self.heal();
         if self.has_many_regions() {
             self.settle_regions()
@@ -212,7 +212,7 @@ impl SoakRun {
     fn try_act(&mut self, action: Action) -> bool {
         if self.effective_faults.is_none() {
             let script_step = ScriptStep::Act(action.clone());
-            self.done.push((self.now(), Some(script_step)));
+            self.chosen_steps.push((self.now(), Some(script_step)));
         }
         self.sim.act(action).is_ok()
     }
@@ -228,12 +228,12 @@ impl SoakRun {
     /// Advances time to `until`, and checks the invariants after each step.
     fn advance_to(&mut self, until: VirtualTime) -> Result<(), Reason> {
         loop {
-            let went_on = self.sim.advance(until);
+            let advanced = self.sim.advance(until);
             self.check_invariants()?;
             if self.sim.conductor().event().seq >= self.stops_at {
                 return Err(Reason::StopReached);
             }
-            if !went_on {
+            if !advanced {
                 return Ok(());
             }
         }
@@ -241,11 +241,12 @@ impl SoakRun {
 
     fn check_invariants(&mut self) -> Result<(), Reason> {
         let observed = self.sim.take_observed();
-        self.metrics.take(&observed);
+        self.metrics.record(&observed);
         check_events(&mut self.checker, &observed).map_err(Reason::Violation)?;
-        let mut spoke: Vec<StoreId> = observed.iter().map(|observed| observed.store).collect();
-        spoke.dedup();
-        for store in spoke {
+        let mut active_stores: Vec<StoreId> =
+            observed.iter().map(|observed| observed.store).collect();
+        active_stores.dedup();
+        for store in active_stores {
             self.check_follower_progress(store)?;
         }
         for Observed {
@@ -270,12 +271,12 @@ impl SoakRun {
         let (now, event) = (self.now(), self.sim.conductor().event());
         let history = self.sim.conductor_mut().take_history();
         self.client_history.add(history);
-        let endings = self.client_history.endings();
+        let outcomes = self.client_history.outcomes();
         report.events += event.seq;
         let activity = Activity {
             virtual_us: now.get(),
-            leader_us: self.metrics.led_us(now),
-            acknowledged: endings.acknowledged,
+            leader_us: self.metrics.leader_us(now),
+            acknowledged: outcomes.acknowledged,
         };
         report.activity.insert(self.plan.profile, activity);
         let mut effective_faults = self
@@ -287,7 +288,7 @@ impl SoakRun {
             effective_faults.insert(FaultKind::StoreSnapshotCrash, crashes);
         }
         report.count_faults(&effective_faults);
-        report.count_faults(&self.message_faults.done);
+        report.count_faults(&self.message_faults.counts);
         let entries_lost = self.sim.counts().entries_lost;
         report.add_counts(
             &self.checker.counts(),
@@ -295,10 +296,10 @@ impl SoakRun {
             entries_lost,
         );
         let stores = self.sim.conductor().settings().stores;
-        let core = u64::try_from(self.plan.core.len()).expect("few stores");
+        let core = u64::try_from(self.plan.core.len()).expect("store count fits");
         for (event, times) in [
-            (RareEvent::UnknownOutcome, endings.unknown),
-            (RareEvent::LateOutcome, endings.late),
+            (RareEvent::UnknownOutcome, outcomes.unknown),
+            (RareEvent::LateOutcome, outcomes.late),
             (RareEvent::DiskFull, self.sim.counts().full_disks),
             (RareEvent::CorruptRow, self.corrupt_starts),
             (RareEvent::WipedReturn, self.returned_stores),
@@ -317,7 +318,7 @@ impl SoakRun {
 
     fn report_regions(&self, report: &mut SeedReport) {
         let (counts, regions) = (self.checker.counts(), self.metrics.regions());
-        report.add_members(&counts);
+        report.add_membership_counts(&counts);
         let fault_counts = self.sim.conductor().fault_counts();
         for (event, times) in [
             (RareEvent::SessionRetry, fault_counts.session_repeats),
@@ -340,27 +341,27 @@ impl SoakRun {
         let ended = scheduler.map(|scheduler| scheduler.view().ended);
         let ended = ended.into_iter().flatten();
         let finished = ended.filter(|ended| ended.end == Some(OperatorEnd::Finished));
-        u64::try_from(finished.count()).expect("few operators")
+        u64::try_from(finished.count()).expect("count fits in u64")
     }
 
     /// Counts the running stores that were wiped and rejoined with a new ID.
-    fn replacements(&self) -> u64 {
+    fn count_replacements(&self) -> u64 {
         let stores = self.sim.conductor().settings().stores;
-        let running = self.sim.conductor().running().into_iter();
+        let running = self.sim.conductor().running_stores().into_iter();
         let replacements = running.filter(|(id, _)| id.get() > stores);
-        u64::try_from(replacements.count()).expect("few stores")
+        u64::try_from(replacements.count()).expect("store count fits")
     }
 
     /// Checks that the client history is linearizable (R16).
     fn check_history(&self, report: &mut SeedReport) -> Result<(), Reason> {
-        let none = |error: String| Reason::History {
+        let invalid = |error: String| Reason::History {
             region: None,
-            what: format!("no history: {error}"),
+            what: format!("invalid history: {error}"),
             trace: Vec::new(),
         };
         let operations = self.client_history.operations();
-        let operations = operations.map_err(|error| none(error.to_string()))?;
-        let history = History::new(operations).map_err(|error| none(error.to_string()))?;
+        let operations = operations.map_err(|error| invalid(error.to_string()))?;
+        let history = History::new(operations).map_err(|error| invalid(error.to_string()))?;
         match check(&history, BUDGET).verdict {
             Verdict::Linearizable { .. } => Ok(()),
             Verdict::Unknown { .. } => {
@@ -373,15 +374,17 @@ impl SoakRun {
                 blocked,
                 ..
             } => {
-                let (all, (_, key)) = (history.operations(), key_of(&key));
+                let (all, (_, key)) = (history.operations(), decode_key(&key));
                 let what = format!(
                     "key {} is not linearizable with {}",
                     String::from_utf8_lossy(&key),
-                    in_words(&all[blocked])
+                    format_operation(&all[blocked])
                 );
-                let from = prefix.len().saturating_sub(SHOWN);
+                let from = prefix.len().saturating_sub(MAX_TRACE_OPERATIONS);
                 let shown = prefix[from..].iter().chain([&blocked]);
-                let trace = shown.map(|position| in_words(&all[*position])).collect();
+                let trace = shown
+                    .map(|position| format_operation(&all[*position]))
+                    .collect();
                 let region = self.region_of(&key);
                 Err(Reason::History {
                     region,

@@ -32,7 +32,7 @@ pub(super) enum RegionCommand {
     /// Makes a follower start an election.
     Campaign,
     /// Takes a store offline or brings it back online.
-    Service,
+    ToggleOffline,
     /// Switches the scheduler's balancing on or off.
     Balance,
     /// Cancels the scheduler operator that is running on the region.
@@ -61,7 +61,7 @@ impl Operator {
     }
 
     /// Records requests that must be undone at the end.
-    pub(super) fn note_request(&mut self, action: &Action) {
+    pub(super) fn record_request(&mut self, action: &Action) {
         match action {
             Action::Operator {
                 request: OperatorRequest::TakeOffline { store },
@@ -85,8 +85,8 @@ impl SoakRun {
     /// Returns the store and region of every peer in the leader role, including stale leaders.
     pub(super) fn region_leaders(&self) -> Vec<RegionLeader> {
         let leads = |raft: &RawNode<Instrumented>| raft.role() == Role::Leader;
-        let mut led = Vec::new();
-        for (store, _) in self.sim.conductor().running() {
+        let mut leaders = Vec::new();
+        for (store, _) in self.sim.conductor().running_stores() {
             let node = self.sim.node(store).and_then(|node| node.store());
             for (region, _) in node
                 .into_iter()
@@ -94,70 +94,70 @@ impl SoakRun {
                 .filter(|(_, raft)| leads(raft))
             {
                 let region = region.clone();
-                led.push(RegionLeader { store, region });
+                leaders.push(RegionLeader { store, region });
             }
         }
-        led
+        leaders
     }
 
     /// Issues a random command to a random region.
-    pub(super) fn operate(&mut self) {
-        let led = self.region_leaders();
-        let (Some(command), Some(at)) = (
+    pub(super) fn issue_random_command(&mut self) {
+        let leaders = self.region_leaders();
+        let (Some(command), Some(leader)) = (
             self.operator.rng.pick(&self.operator.region_commands),
-            self.operator.rng.pick(&led),
+            self.operator.rng.pick(&leaders),
         ) else {
             return;
         };
-        let region = at.region.id;
+        let region = leader.region.id;
         match command {
-            RegionCommand::Split => self.split(&at),
+            RegionCommand::Split => self.split(&leader),
             RegionCommand::Move => {
-                let (from, to) = (self.member(&at), self.store_without_peer(&at));
+                let (from, to) = (self.random_peer(&leader), self.store_without_peer(&leader));
                 if let (Some(PeerMeta { store: from, .. }), Some(to)) = (from, to) {
-                    self.ask(OperatorRequest::MovePeer { region, from, to });
+                    self.send_request(OperatorRequest::MovePeer { region, from, to });
                     if self.operator.rng.chance(300) {
-                        self.split(&at);
+                        self.split(&leader);
                     }
                 }
             }
-            RegionCommand::Add if at.region.peers.len() <= 3 => {
-                if let Some(store) = self.store_without_peer(&at) {
-                    self.ask(OperatorRequest::AddPeer { region, store });
+            RegionCommand::Add if leader.region.peers.len() <= 3 => {
+                if let Some(store) = self.store_without_peer(&leader) {
+                    self.send_request(OperatorRequest::AddPeer { region, store });
                 }
             }
-            RegionCommand::Remove if at.region.peers.len() > 3 => {
-                if let Some(PeerMeta { store, .. }) = self.member(&at) {
-                    self.ask(OperatorRequest::RemovePeer { region, store });
+            RegionCommand::Remove if leader.region.peers.len() > 3 => {
+                if let Some(PeerMeta { store, .. }) = self.random_peer(&leader) {
+                    self.send_request(OperatorRequest::RemovePeer { region, store });
                 }
             }
             RegionCommand::Add | RegionCommand::Remove => {}
-            RegionCommand::Transfer => self.transfer_leader(&at),
+            RegionCommand::Transfer => self.transfer_leader(&leader),
             RegionCommand::Compact => {
                 let keep = self.operator.rng.below(6);
-                self.admin(at.store, region, AdminCommand::CompactLog { keep });
+                self.admin(leader.store, region, AdminCommand::CompactLog { keep });
             }
             RegionCommand::Snapshot => {
-                if let Some(PeerMeta { id: to, .. }) = self.other_member(&at) {
-                    self.admin(at.store, region, AdminCommand::SendSnapshot { to });
+                if let Some(PeerMeta { id: to, .. }) = self.random_follower(&leader) {
+                    self.admin(leader.store, region, AdminCommand::SendSnapshot { to });
                 }
             }
-            RegionCommand::ChangeJointly => self.replace_jointly(&at),
+            RegionCommand::ChangeJointly => self.replace_jointly(&leader),
             RegionCommand::Campaign => {
-                if let Some(PeerMeta { store, .. }) = self.other_member(&at) {
+                if let Some(PeerMeta { store, .. }) = self.random_follower(&leader) {
                     self.admin(store, region, AdminCommand::Campaign);
                 }
             }
-            RegionCommand::Service => self.change_service(),
-            RegionCommand::Balance => self.switch_balance(),
-            RegionCommand::Cancel => self.ask(OperatorRequest::Cancel { region }),
+            RegionCommand::ToggleOffline => self.toggle_offline(),
+            RegionCommand::Balance => self.toggle_balancing(),
+            RegionCommand::Cancel => self.send_request(OperatorRequest::Cancel { region }),
         }
     }
 
     /// Brings all offline stores back online.
     pub(super) fn undo_requests(&mut self) {
         while let Some(store) = self.operator.offline.pop() {
-            self.ask(OperatorRequest::BringOnline { store });
+            self.send_request(OperatorRequest::BringOnline { store });
         }
     }
 
@@ -166,69 +166,72 @@ impl SoakRun {
         self.act(Action::Admin { store, request });
     }
 
-    fn ask(&mut self, request: OperatorRequest) {
+    fn send_request(&mut self, request: OperatorRequest) {
         self.act(Action::Operator { request });
     }
 
-    fn member(&mut self, at: &RegionLeader) -> Option<PeerMeta> {
-        self.operator.rng.pick(&at.region.peers)
+    fn random_peer(&mut self, leader: &RegionLeader) -> Option<PeerMeta> {
+        self.operator.rng.pick(&leader.region.peers)
     }
 
-    fn other_member(&mut self, at: &RegionLeader) -> Option<PeerMeta> {
-        let mut others = at.region.peers.clone();
-        others.retain(|peer| peer.store != at.store);
+    fn random_follower(&mut self, leader: &RegionLeader) -> Option<PeerMeta> {
+        let mut others = leader.region.peers.clone();
+        others.retain(|peer| peer.store != leader.store);
         self.operator.rng.pick(&others)
     }
 
     /// Picks a random store that has no peer of the region.
-    fn store_without_peer(&mut self, at: &RegionLeader) -> Option<StoreId> {
+    fn store_without_peer(&mut self, leader: &RegionLeader) -> Option<StoreId> {
         let mut stores = self.store_ids();
-        stores.retain(|store| at.region.peer_on(*store).is_none());
+        stores.retain(|store| leader.region.peer_on(*store).is_none());
         self.operator.rng.pick(&stores)
     }
 
-    fn split(&mut self, at: &RegionLeader) {
-        let region = at.region.id;
+    fn split(&mut self, leader: &RegionLeader) {
+        let region = leader.region.id;
         let keys = u64::from(self.plan.clients.keys);
         let key = format!("k{:03}", self.operator.rng.below(keys));
         let key = self.operator.rng.chance(600).then(|| key.into());
         if self.operator.rng.chance(500) {
-            self.ask(OperatorRequest::Split { region, key });
+            self.send_request(OperatorRequest::Split { region, key });
         } else {
             let step = OperatorStep::Split { key };
-            self.admin(at.store, region, AdminCommand::Step(step));
+            self.admin(leader.store, region, AdminCommand::Step(step));
         }
     }
 
-    fn transfer_leader(&mut self, at: &RegionLeader) {
-        let region = at.region.id;
-        let Some(to) = self.other_member(at) else {
+    fn transfer_leader(&mut self, leader: &RegionLeader) {
+        let region = leader.region.id;
+        let Some(to) = self.random_follower(leader) else {
             return;
         };
         if self.operator.rng.chance(500) {
             let to = to.store;
-            self.ask(OperatorRequest::TransferLeader { region, to });
+            self.send_request(OperatorRequest::TransferLeader { region, to });
         } else {
             let to = to.id;
-            self.admin(at.store, region, AdminCommand::TransferLeader { to });
+            self.admin(leader.store, region, AdminCommand::TransferLeader { to });
         }
     }
 
     /// Replaces a peer with one on another store in a single joint change.
-    fn replace_jointly(&mut self, at: &RegionLeader) {
-        let (Some(old), Some(store)) = (self.other_member(at), self.store_without_peer(at)) else {
+    fn replace_jointly(&mut self, leader: &RegionLeader) {
+        let (Some(old), Some(store)) = (
+            self.random_follower(leader),
+            self.store_without_peer(leader),
+        ) else {
             return;
         };
-        let others = at.region.peers.iter().filter(|peer| **peer != old);
+        let others = leader.region.peers.iter().filter(|peer| **peer != old);
         let voters = others.map(|peer| peer.store).chain([store]).collect();
         self.admin(
-            at.store,
-            at.region.id,
+            leader.store,
+            leader.region.id,
             AdminCommand::ChangeVoters { voters },
         );
     }
 
-    fn change_service(&mut self) {
+    fn toggle_offline(&mut self) {
         if !self.operator.offline.is_empty() {
             self.undo_requests();
             return;
@@ -236,11 +239,11 @@ impl SoakRun {
         let stores = self.store_ids();
         if let Some(store) = self.operator.rng.pick(&stores) {
             self.operator.offline.push(store);
-            self.ask(OperatorRequest::TakeOffline { store });
+            self.send_request(OperatorRequest::TakeOffline { store });
         }
     }
 
-    fn switch_balance(&mut self) {
+    fn toggle_balancing(&mut self) {
         let names = ["balance_region", "balance_leader"];
         let name = self
             .operator

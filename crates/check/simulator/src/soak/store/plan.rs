@@ -2,7 +2,7 @@
 
 use strum::VariantArray;
 use types::{
-    action::{Action, VALUE_BYTES_MAX},
+    action::{Action, MAX_VALUE_BYTES},
     id::{MAX_SAFE, StoreId},
     raft::Preset,
     settings::Settings,
@@ -26,10 +26,10 @@ const SWARM_PERMILLE: u64 = 600;
 /// Like `SWARM_PERMILLE`, for the faults that the host injects on its own.
 const HOST_PERMILLE: u64 = 250;
 /// The chance, in thousandths, of healing every store that keeps its disk.
-const WHOLE_PERMILLE: u64 = 400;
+const HEAL_ALL_PERMILLE: u64 = 400;
 
 /// The key for large values. It sorts before all client keys.
-const LONG_KEY: &str = "a long value";
+const LARGE_VALUE_KEY: &str = "a long value";
 
 /// The random choices of a store run, drawn from its seed.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -82,20 +82,20 @@ impl Plan {
         }
         let until = VirtualTime::new(rng.between(16_000, 28_000) * US_PER_MS);
         let swarm = |kind: &FaultKind, rng: &mut Rng| {
-            let is_in = rng.chance(SWARM_PERMILLE);
-            let is_of_regions = FaultKind::OF_REGIONS.contains(kind);
-            is_in
+            let is_enabled = rng.chance(SWARM_PERMILLE);
+            let is_region_fault = FaultKind::REGION_FAULTS.contains(kind);
+            is_enabled
                 && (if has_many_regions {
                     profile.has_fault(*kind)
                 } else {
-                    !is_of_regions
+                    !is_region_fault
                 })
         };
         let mut kinds = FaultKind::VARIANTS.to_vec();
-        kinds.retain(|kind| swarm(kind, &mut rng) && !FaultKind::OF_HOSTS.contains(kind));
-        let is_of_messages = |kind: &FaultKind| FaultKind::OF_MESSAGES.contains(kind);
+        kinds.retain(|kind| swarm(kind, &mut rng) && !FaultKind::HOST_FAULTS.contains(kind));
+        let is_message_fault = |kind: &FaultKind| FaultKind::MESSAGE_FAULTS.contains(kind);
         let (message_faults, kinds): (Vec<FaultKind>, Vec<FaultKind>) =
-            kinds.into_iter().partition(is_of_messages);
+            kinds.into_iter().partition(is_message_fault);
         let timing = FaultTiming {
             start_ms: 500,
             interval_ms: (50, rng.between(300, 1_500)),
@@ -107,12 +107,12 @@ impl Plan {
         let mut clients = draw_clients(until, &mut rng);
         let mut region_commands = Vec::new();
         if has_many_regions {
-            clients.keys = small(rng.between(20, 60));
+            clients.keys = to_u32(rng.between(20, 60));
             region_commands = RegionCommand::VARIANTS.to_vec();
             region_commands.retain(|_| rng.chance(SWARM_PERMILLE));
         }
         let mut script = draw_plan(seed, &settings, until, &kinds, timing);
-        write_long_values(&settings, &mut script, &mut rng);
+        add_large_writes(&settings, &mut script, &mut rng);
         let lost_disks = lost_disks(script.iter().map(|(_, script_step)| script_step));
         let (core, lasting_fault) = draw_core(&settings, &lost_disks, &mut rng);
         let lasting_fault = match !has_many_regions && rng.chance(500) {
@@ -142,7 +142,11 @@ impl Plan {
     }
 
     /// The plan of a seed. With an injected Raft bug, it uses the dialect in which the bug shows.
-    pub(in super::super) fn of(seed: u64, profile: Profile, bug: Option<InjectedBug>) -> Self {
+    pub(in super::super) fn for_seed(
+        seed: u64,
+        profile: Profile,
+        bug: Option<InjectedBug>,
+    ) -> Self {
         let mut plan = Self::draw(seed, profile);
         if let Some(raft) = bug.and_then(|bug| bug.raft) {
             plan.set_dialect(raft.preset);
@@ -160,7 +164,7 @@ fn draw_settings(seed: u64, rng: &mut Rng) -> Settings {
     let disk_ms_min = rng.between(0, 3);
     Settings {
         seed: seed & MAX_SAFE,
-        preset: one_of(&Preset::ALL, rng),
+        preset: pick(&Preset::ALL, rng),
         stores: rng.between(3, 7),
         tick_ms: rng.between(10, 30),
         heartbeat_ticks: rng.between(2, 4),
@@ -174,19 +178,19 @@ fn draw_settings(seed: u64, rng: &mut Rng) -> Settings {
     }
 }
 
-fn one_of<T: Copy>(all: &[T], rng: &mut Rng) -> T {
+fn pick<T: Copy>(all: &[T], rng: &mut Rng) -> T {
     all[rng.index(all.len())]
 }
 
 /// Adds a scheduler and lowers the region size limit so that regions split continuously.
 fn with_regions(settings: Settings, rng: &mut Rng) -> Settings {
-    let most = (settings.stores - 1) / 2 * 2 + 1;
+    let max = (settings.stores - 1) / 2 * 2 + 1;
     let is_wide = rng.chance(200);
     let region_max_bytes = rng.between(150, 600);
     let mut switch = |permille| rng.chance(permille);
     Settings {
         scheduler: true,
-        replicas: if is_wide { most.min(5) } else { 3 },
+        replicas: if is_wide { max.min(5) } else { 3 },
         sessions: switch(600).into(),
         balance_region: switch(600),
         balance_leader: switch(600),
@@ -198,7 +202,7 @@ fn with_regions(settings: Settings, rng: &mut Rng) -> Settings {
         split_check_ticks: rng.between(1, 6),
         region_heartbeat_ticks: rng.between(1, 4),
         store_heartbeat_ticks: rng.between(2, 10),
-        read_mode: one_of(&ReadMode::ALL, rng),
+        read_mode: pick(&ReadMode::ALL, rng),
         log_gc_entries: rng.between(10, 200),
         max_raft_state_bytes: if rng.chance(300) {
             rng.between(500, 4_000)
@@ -211,20 +215,20 @@ fn with_regions(settings: Settings, rng: &mut Rng) -> Settings {
 }
 
 fn draw_clients(until: VirtualTime, rng: &mut Rng) -> WorkloadPlan {
-    let mut share = |most| {
-        let share = rng.between(0, most);
-        let is_in = rng.chance(SWARM_PERMILLE);
-        if is_in { small(share) } else { 0 }
+    let mut share = |max| {
+        let share = rng.between(0, max);
+        let is_enabled = rng.chance(SWARM_PERMILLE);
+        if is_enabled { to_u32(share) } else { 0 }
     };
     let (delete_permille, append_permille) = (share(100), share(250));
     let (scan_permille, compare_and_set_permille) = (share(80), share(200));
     let (batch_permille, family_permille) = (share(80), share(300));
-    let open_max = small(rng.between(2, 4));
+    let open_max = to_u32(rng.between(2, 4));
     let is_open = rng.chance(250);
     let is_zipf = rng.chance(400);
     WorkloadPlan {
-        clients: small(rng.between(3, 6)),
-        keys: small(rng.between(2, 10)),
+        clients: to_u32(rng.between(3, 6)),
+        keys: to_u32(rng.between(2, 10)),
         key_choice: if is_zipf {
             KeyChoice::Zipf
         } else {
@@ -236,8 +240,8 @@ fn draw_clients(until: VirtualTime, rng: &mut Rng) -> WorkloadPlan {
             ClientLoop::Closed
         },
         // An open-loop client must not send faster than the cluster can respond.
-        think_ms_max: small(rng.between(10, 60)) * if is_open { 4 } else { 1 },
-        put_permille: small(rng.between(150, 350)),
+        think_ms_max: to_u32(rng.between(10, 60)) * if is_open { 4 } else { 1 },
+        put_permille: to_u32(rng.between(150, 350)),
         delete_permille,
         append_permille,
         scan_permille,
@@ -251,11 +255,11 @@ fn draw_clients(until: VirtualTime, rng: &mut Rng) -> WorkloadPlan {
 fn draw_host(seed: u64, rng: &mut Rng) -> HostConfig {
     let unreliable = HostConfig::unreliable(seed);
     let mut draw = |permille| {
-        let is_in = rng.chance(HOST_PERMILLE);
-        if is_in { permille } else { 0 }
+        let is_enabled = rng.chance(HOST_PERMILLE);
+        if is_enabled { permille } else { 0 }
     };
     HostConfig {
-        late_answers_permille: draw(unreliable.late_answers_permille),
+        late_outputs_permille: draw(unreliable.late_outputs_permille),
         late_disks_permille: draw(unreliable.late_disks_permille),
         late_loads_permille: draw(unreliable.late_loads_permille),
         crashes_permille: draw(unreliable.crashes_permille),
@@ -267,7 +271,7 @@ fn draw_host(seed: u64, rng: &mut Rng) -> HostConfig {
 
 /// Adds a large write to each bandwidth fault, which can occupy a link for longer than an election
 /// timeout. No client uses its key.
-fn write_long_values(
+fn add_large_writes(
     settings: &Settings,
     script: &mut Vec<(VirtualTime, ScriptStep)>,
     rng: &mut Rng,
@@ -286,8 +290,8 @@ fn write_long_values(
     let limits: Vec<_> = limits.collect();
     for (at, bytes_per_ms) in limits {
         let bytes = rng.between(1, 3 * timeout_ms * bytes_per_ms);
-        let bytes = usize::try_from(bytes.min(VALUE_BYTES_MAX)).expect("a value has a limit");
-        let command = Command::put(LONG_KEY, vec![0; bytes]);
+        let bytes = usize::try_from(bytes.min(MAX_VALUE_BYTES)).expect("size fits in usize");
+        let command = Command::put(LARGE_VALUE_KEY, vec![0; bytes]);
         script.push((at, ScriptStep::Act(Action::Submit { command, via: None })));
     }
     script.sort_by_key(|(at, _)| *at);
@@ -295,13 +299,13 @@ fn write_long_values(
 
 /// The stores whose disks are corrupted or wiped by these steps.
 pub(super) fn lost_disks<'a>(steps: impl Iterator<Item = &'a ScriptStep>) -> Vec<StoreId> {
-    let of_step = |script_step: &ScriptStep| match script_step {
+    let lost_disk = |script_step: &ScriptStep| match script_step {
         ScriptStep::Act(Action::CorruptRow { store, .. } | Action::Wipe { store, .. }) => {
             Some(*store)
         }
         _ => None,
     };
-    let mut lost_disks: Vec<StoreId> = steps.filter_map(of_step).collect();
+    let mut lost_disks: Vec<StoreId> = steps.filter_map(lost_disk).collect();
     lost_disks.sort_unstable();
     lost_disks.dedup();
     lost_disks
@@ -315,7 +319,7 @@ fn draw_core(
 ) -> (Vec<StoreId>, LastingFault) {
     let mut core: Vec<StoreId> = (1..=settings.stores).map(StoreId::new).collect();
     core.retain(|store| !lost_disks.contains(store));
-    let is_whole = rng.chance(WHOLE_PERMILLE);
+    let heals_all = rng.chance(HEAL_ALL_PERMILLE);
     // A region must keep its quorum, wherever its replicas are.
     let spare = (settings.stores.min(settings.replicas) - 1) / 2;
     let quorum = settings.stores - spare;
@@ -325,14 +329,14 @@ fn draw_core(
     } else {
         LastingFault::CutOff
     };
-    if !is_whole {
-        while core.len() > usize::try_from(size).expect("few stores") {
+    if !heals_all {
+        while core.len() > usize::try_from(size).expect("store count fits") {
             core.remove(rng.index(core.len()));
         }
     }
     (core, lasting_fault)
 }
 
-fn small(number: u64) -> u32 {
-    u32::try_from(number).expect("a small number")
+fn to_u32(number: u64) -> u32 {
+    u32::try_from(number).expect("value fits in u32")
 }

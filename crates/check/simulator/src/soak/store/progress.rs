@@ -10,14 +10,14 @@ impl SoakRun {
     /// Checks the progress that leaders on this store record for their followers.
     pub(super) fn check_follower_progress(&mut self, store: StoreId) -> Result<(), Reason> {
         let moment = self.moment();
-        let (checker, mut judged) = (&mut self.checker, Ok(()));
+        let (checker, mut result) = (&mut self.checker, Ok(()));
         if let Some(node) = self.sim.node(store) {
             node.probe_progress(&mut |progress| {
-                if judged.is_ok() {
-                    judged = checker.observe(moment, store, Observation::Progress(progress));
+                if result.is_ok() {
+                    result = checker.observe(moment, store, Observation::Progress(progress));
                 }
             });
         }
-        judged.map_err(Reason::Violation)
+        result.map_err(Reason::Violation)
     }
 }

@@ -16,16 +16,16 @@ use super::{
     SoakRun,
 };
 
-/// What a healed region lacks.
+/// The convergence check that a healed region failed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Lack {
-    /// An acknowledged write.
+pub(super) enum StuckCause {
+    /// No write was acknowledged.
     Write,
-    /// A scheduler that knows its present state.
+    /// The scheduler's view of the region is stale.
     Scheduler,
-    /// An answer to a read.
-    Answer,
-    /// Disks that agree with each other.
+    /// A read got no response.
+    Read,
+    /// The disks are inconsistent.
     Disks,
 }
 
@@ -47,7 +47,7 @@ pub(super) enum Reason {
     /// A healed region did not converge (R17). `region` is `None` for a cluster-wide failure.
     Stuck {
         region: Option<RegionId>,
-        lack: Lack,
+        cause: StuckCause,
         /// What prevents convergence, as a sentence for the report.
         what: String,
     },
@@ -59,12 +59,12 @@ impl Reason {
     /// Whether `self` and `other` are the same kind of failure, ignoring place and time.
     pub(super) fn is_same_kind(&self, other: &Self) -> bool {
         match (self, other) {
-            (Self::Violation(one), Self::Violation(other)) => one.invariant == other.invariant,
-            (Self::Stopped(_, one), Self::Stopped(_, other)) => {
-                discriminant(one) == discriminant(other)
+            (Self::Violation(this), Self::Violation(other)) => this.invariant == other.invariant,
+            (Self::Stopped(_, this), Self::Stopped(_, other)) => {
+                discriminant(this) == discriminant(other)
             }
             (Self::History { .. }, Self::History { .. }) => true,
-            (Self::Stuck { lack: one, .. }, Self::Stuck { lack: other, .. }) => one == other,
+            (Self::Stuck { cause: this, .. }, Self::Stuck { cause: other, .. }) => this == other,
             _ => false,
         }
     }
@@ -84,8 +84,8 @@ impl SoakRun {
                     region,
                     ..Location::default()
                 };
-                let location = location.of_stop(*store, stop);
-                let what = location.line("stopped", moment, first_line(stop));
+                let location = location.with_stop(*store, stop);
+                let what = location.format_line("stopped", moment, first_line(stop));
                 (what, Vec::new())
             }
             Reason::History {
@@ -98,13 +98,13 @@ impl SoakRun {
                     region: *region,
                     ..Location::default()
                 };
-                let what = location.line("R16 linearizable history", moment, what);
+                let what = location.format_line("R16 linearizable history", moment, what);
                 (what, trace.clone())
             }
             Reason::Stuck { region, what, .. } => {
                 let what = self
                     .leader_location(*region)
-                    .line("R17 liveness", moment, what);
+                    .format_line("R17 liveness", moment, what);
                 (what, self.format_peers())
             }
             Reason::StopReached => (format!("{moment}, no violation"), Vec::new()),

@@ -20,24 +20,24 @@ use types::{
 
 use super::{
     End, Reason, SoakRun,
-    final_write::{FinalWrite, Lead},
-    newest::LatestRegion,
-    reason::Lack,
+    final_write::{FinalWrite, LeaderState},
+    membership::LatestRegion,
+    reason::StuckCause,
     text::format_peer,
 };
 
 /// Appended to the first key of a region. The result lies in the region, and no client uses it.
-const FINAL_KEY: &[u8] = b"\0fresh";
+const FINAL_KEY_SUFFIX: &[u8] = b"\0fresh";
 /// How long healed regions may take to converge, in minimum election timeouts. This is longer than
 /// for one group, because the replicas on dead stores are replaced one by one.
 const CONVERGE_TIMEOUTS: u64 = 400;
 /// Settings that keep changing regions. They are switched off so that regions can converge.
-const REGION_CHANGES: [&str; 3] = ["balance_region", "balance_leader", "region_max_bytes"];
+const REGION_CHANGE_SETTINGS: [&str; 3] = ["balance_region", "balance_leader", "region_max_bytes"];
 
 impl SoakRun {
     /// Disables all region changes except repairs.
     pub(super) fn stop_region_changes(&mut self) {
-        for name in REGION_CHANGES {
+        for name in REGION_CHANGE_SETTINGS {
             let (name, value) = (name.to_owned(), 0);
             self.act(Action::Set { name, value });
         }
@@ -49,11 +49,11 @@ impl SoakRun {
     pub(super) fn settle_regions(&mut self) -> Result<End, Reason> {
         let end = self.regions_deadline();
         let mut writes: BTreeMap<RegionId, FinalWrite> = BTreeMap::new();
-        for look in 0.. {
+        for poll in 0.. {
             self.advance_and_check()?;
-            let newest = self.newest();
-            self.write_to_regions(&newest, &mut writes, look);
-            match self.check_regions(&newest, &writes) {
+            let latest = self.latest_regions();
+            self.write_to_regions(&latest, &mut writes, poll);
+            match self.check_regions(&latest, &writes) {
                 Ok(()) => break,
                 Err(_) if self.now() < end => {}
                 Err(reason) => return Err(reason),
@@ -61,16 +61,17 @@ impl SoakRun {
         }
         self.read_all_regions()?;
         self.audit()?;
-        let newest = self.newest();
-        let expected_unavailable = newest
+        let latest = self.latest_regions();
+        let expected_unavailable = latest
             .values()
-            .find_map(|newest| newest.expected_unavailable);
+            .find_map(|latest| latest.expected_unavailable);
         Ok(expected_unavailable.map_or(End::Converged, End::Excused))
     }
 
     /// Returns the convergence deadline for a phase that starts now.
     fn regions_deadline(&self) -> VirtualTime {
-        self.now().plus(CONVERGE_TIMEOUTS * self.timeout_us())
+        self.now()
+            .plus(CONVERGE_TIMEOUTS * self.election_timeout_us())
     }
 
     pub(super) fn groups_on(
@@ -84,38 +85,40 @@ impl SoakRun {
     /// Attempts the final write on each available region that has not completed it.
     fn write_to_regions(
         &mut self,
-        newest: &BTreeMap<RegionId, LatestRegion>,
+        latest: &BTreeMap<RegionId, LatestRegion>,
         writes: &mut BTreeMap<RegionId, FinalWrite>,
-        look: u64,
+        poll: u64,
     ) {
-        for (id, newest) in available(newest) {
+        for (id, latest) in available_regions(latest) {
             let write = writes.entry(*id).or_default();
-            let is_answered = write.written().is_none() && self.any_done(*id, &write.tried);
-            let lead = self.leader_of(*id).map(|(_, lead)| lead);
-            write.update(lead, is_answered);
-            if self.wants_write(*id, write, look) {
-                let key: Bytes = [newest.region.start.as_ref(), FINAL_KEY].concat().into();
+            let is_acked = write.written().is_none() && self.any_done(*id, &write.tried);
+            let leader = self.leader_of(*id).map(|(_, leader)| leader);
+            write.update(leader, is_acked);
+            if self.should_retry_write(*id, write, poll) {
+                let key: Bytes = [latest.region.start.as_ref(), FINAL_KEY_SUFFIX]
+                    .concat()
+                    .into();
                 write.tried.insert(self.write(*id, key));
             }
         }
     }
 
     /// The region's leader with the highest term among the healed stores.
-    pub(super) fn leader_of(&self, region: RegionId) -> Option<(StoreId, Lead)> {
-        let led = self.plan.core.iter().filter_map(|store| {
+    pub(super) fn leader_of(&self, region: RegionId) -> Option<(StoreId, LeaderState)> {
+        let leaders = self.plan.core.iter().filter_map(|store| {
             let mut groups = self.groups_on(*store);
             let leads = |raft: &RawNode<Instrumented>| raft.role() == Role::Leader;
-            let (_, raft) = groups.find(|(of, raft)| of.id == region && leads(raft))?;
+            let (_, raft) = groups.find(|(meta, raft)| meta.id == region && leads(raft))?;
             Some((*store, (raft.term(), raft.hard_state().commit)))
         });
-        led.max_by_key(|(_, (term, _))| *term)
+        leaders.max_by_key(|(_, (term, _))| *term)
     }
 
     /// The region that holds a key now.
     pub(super) fn region_of(&self, key: &[u8]) -> Option<RegionId> {
-        let mut newest = self.newest().into_values();
-        let holder = newest.find(|newest| newest.region.contains(key));
-        holder.map(|newest| newest.region.id)
+        let mut latest = self.latest_regions().into_values();
+        let holder = latest.find(|latest| latest.region.contains(key));
+        holder.map(|latest| latest.region.id)
     }
 
     /// Describes each peer on the healed stores, sorted by region.
@@ -136,29 +139,29 @@ impl SoakRun {
 
     fn check_regions(
         &self,
-        newest: &BTreeMap<RegionId, LatestRegion>,
+        latest: &BTreeMap<RegionId, LatestRegion>,
         writes: &BTreeMap<RegionId, FinalWrite>,
     ) -> Result<(), Reason> {
-        for (id, newest) in available(newest) {
+        for (id, latest) in available_regions(latest) {
             let Some(written) = writes.get(id).and_then(FinalWrite::written) else {
-                return Err(stuck(Some(*id), Lack::Write, "it does not accept writes"));
+                return Err(stuck(Some(*id), StuckCause::Write, "region rejects writes"));
             };
             let input = ConvergenceInput {
                 region: *id,
-                stores: &newest.homes,
+                stores: &latest.stores_with_peer,
                 written,
             };
-            let judged = self.checker.converged(self.moment(), &input);
-            judged.map_err(Reason::Violation)?;
+            let result = self.checker.converged(self.moment(), &input);
+            result.map_err(Reason::Violation)?;
         }
-        self.check_shapes(newest)?;
-        self.check_scheduler(newest)
+        self.check_region_layout(latest)?;
+        self.check_scheduler(latest)
     }
 
     /// Checks that every peer belongs to its region (M12) and that the regions cover all keys
     /// without overlap (M1). Removed peers of unavailable regions are ignored, because no peer is
     /// left to notify them.
-    fn check_shapes(&self, newest: &BTreeMap<RegionId, LatestRegion>) -> Result<(), Reason> {
+    fn check_region_layout(&self, latest: &BTreeMap<RegionId, LatestRegion>) -> Result<(), Reason> {
         let mut peers = Vec::new();
         for store in &self.plan.core {
             peers.extend(self.groups_on(*store).map(|(shape, raft)| ReportedPeer {
@@ -169,58 +172,58 @@ impl SoakRun {
             }));
         }
         peers.retain(|seen| {
-            let excused = newest
+            let excused = latest
                 .get(&seen.region)
                 .filter(|it| it.expected_unavailable.is_some());
-            excused.is_none_or(|newest| newest.region.peer(seen.peer).is_some())
+            excused.is_none_or(|latest| latest.region.peer(seen.peer).is_some())
         });
         // An unavailable region still owns its keys.
-        let lost = newest
+        let lost = latest
             .values()
-            .filter(|newest| newest.expected_unavailable.is_some());
-        peers.extend(lost.filter_map(|newest| {
-            let peer = newest.region.peers.first()?;
+            .filter(|latest| latest.expected_unavailable.is_some());
+        peers.extend(lost.filter_map(|latest| {
+            let peer = latest.region.peers.first()?;
             Some(ReportedPeer {
                 store: peer.store,
                 peer: peer.id,
-                region: newest.region.id,
-                shape: newest.region.clone(),
+                region: latest.region.id,
+                shape: latest.region.clone(),
             })
         }));
-        let judged = self.checker.regions_converged(self.moment(), &peers);
-        judged.map_err(Reason::Violation)
+        let result = self.checker.regions_converged(self.moment(), &peers);
+        result.map_err(Reason::Violation)
     }
 
     /// Checks that the scheduler's view of each available region is up to date. It may be stale for
     /// an unavailable region and for regions split from one.
-    fn check_scheduler(&self, newest: &BTreeMap<RegionId, LatestRegion>) -> Result<(), Reason> {
+    fn check_scheduler(&self, latest: &BTreeMap<RegionId, LatestRegion>) -> Result<(), Reason> {
         let node = self.sim.node(StoreId::SCHEDULER);
         let Some(scheduler) = node.and_then(|node| node.scheduler()) else {
-            return Err(stuck(None, Lack::Scheduler, "there is no scheduler"));
+            return Err(stuck(None, StuckCause::Scheduler, "there is no scheduler"));
         };
         let view = scheduler.view();
-        for (id, newest) in available(newest) {
+        for (id, latest) in available_regions(latest) {
             let known = view.regions.iter().find(|known| known.region.id == *id);
             let Some(known) = known else {
                 return Err(stuck(
                     Some(*id),
-                    Lack::Scheduler,
-                    "it is unknown to the scheduler",
+                    StuckCause::Scheduler,
+                    "region is unknown to the scheduler",
                 ));
             };
-            let is_newest = newest.region.epoch == known.region.epoch;
+            let is_newest = latest.region.epoch == known.region.epoch;
             if !known.is_heard || known.leader.is_none() || !is_newest {
-                let what = format!("the scheduler has it as {known:?}");
-                return Err(stuck(Some(*id), Lack::Scheduler, what));
+                let what = format!("the scheduler's view is stale: {known:?}");
+                return Err(stuck(Some(*id), StuckCause::Scheduler, what));
             }
         }
-        let is_excused = newest
+        let is_excused = latest
             .values()
-            .any(|newest| newest.expected_unavailable.is_some());
-        if view.regions.len() > newest.len() && !is_excused {
-            let (known, all) = (view.regions.len(), newest.len());
+            .any(|latest| latest.expected_unavailable.is_some());
+        if view.regions.len() > latest.len() && !is_excused {
+            let (known, all) = (view.regions.len(), latest.len());
             let what = format!("the scheduler has {known} of {all} regions");
-            return Err(stuck(None, Lack::Scheduler, what));
+            return Err(stuck(None, StuckCause::Scheduler, what));
         }
         Ok(())
     }
@@ -228,9 +231,9 @@ impl SoakRun {
     /// Like [`SoakRun::read_all`], but skips the keys of unavailable regions.
     fn read_all_regions(&mut self) -> Result<(), Reason> {
         for key in self.keys() {
-            let newest = self.newest();
-            let mut available = available(&newest);
-            let Some((region, _)) = available.find(|(_, newest)| newest.region.contains(&key))
+            let latest = self.latest_regions();
+            let mut available = available_regions(&latest);
+            let Some((region, _)) = available.find(|(_, latest)| latest.region.contains(&key))
             else {
                 continue;
             };
@@ -240,7 +243,7 @@ impl SoakRun {
                 if self.now() >= end {
                     return Err(stuck(
                         Some(*region),
-                        Lack::Answer,
+                        StuckCause::Read,
                         format!("no response to a read of {key:?}"),
                     ));
                 }
@@ -264,7 +267,7 @@ impl SoakRun {
             None => Ok(()),
             Some(finding) => Err(stuck(
                 None,
-                Lack::Disks,
+                StuckCause::Disks,
                 format!("the disks are inconsistent: {finding}"),
             )),
         }
@@ -272,14 +275,18 @@ impl SoakRun {
 }
 
 /// The regions that can converge.
-fn available(
+fn available_regions(
     all: &BTreeMap<RegionId, LatestRegion>,
 ) -> impl Iterator<Item = (&RegionId, &LatestRegion)> {
     all.iter()
-        .filter(|(_, newest)| newest.expected_unavailable.is_none())
+        .filter(|(_, latest)| latest.expected_unavailable.is_none())
 }
 
-fn stuck(region: Option<RegionId>, lack: Lack, what: impl Into<String>) -> Reason {
+fn stuck(region: Option<RegionId>, cause: StuckCause, what: impl Into<String>) -> Reason {
     let what = what.into();
-    Reason::Stuck { region, lack, what }
+    Reason::Stuck {
+        region,
+        cause,
+        what,
+    }
 }

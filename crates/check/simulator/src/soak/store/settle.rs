@@ -23,7 +23,7 @@ use super::{
     End, LastingFault, Reason, SoakRun,
     final_write::FinalWrite,
 };
-use cluster::SavedLife;
+use cluster::SavedProcessState;
 
 /// How long the core may take to converge, in minimum election timeouts. This allows for client
 /// timeouts, some failed elections, and resending long logs.
@@ -39,18 +39,18 @@ impl SoakRun {
     /// Reverts all faults in the core. The other stores get a permanent fault, so the core must
     /// converge without them, even if one of them was the leader.
     pub(super) fn heal(&mut self) {
-        let usual = self.plan.config.cluster.settings;
-        self.sim.heal(&usual);
+        let initial = self.plan.config.cluster.settings;
+        self.sim.heal(&initial);
         if self.has_many_regions() {
             self.act(Action::Start {
                 store: StoreId::SCHEDULER,
             });
             self.stop_region_changes();
             let replacements = self.store_ids().into_iter();
-            let replacements = replacements.filter(|store| store.get() > usual.stores);
+            let replacements = replacements.filter(|store| store.get() > initial.stores);
             self.plan.core.extend(replacements);
         }
-        let others = self.others();
+        let others = self.stores_outside_core();
         if !others.is_empty() {
             match self.plan.lasting_fault {
                 LastingFault::Crashed => {
@@ -86,7 +86,7 @@ impl SoakRun {
     }
 
     /// Returns the stores outside the core, including wiped ones that rejoined with a new ID.
-    fn others(&self) -> Vec<StoreId> {
+    fn stores_outside_core(&self) -> Vec<StoreId> {
         let stores = self.store_ids().into_iter();
         stores.filter(|id| !self.plan.core.contains(id)).collect()
     }
@@ -97,16 +97,16 @@ impl SoakRun {
         let end = self.deadline_from(self.now());
         let region = self.sim.conductor().region().id;
         let mut final_write = FinalWrite::default();
-        for look in 0.. {
-            if self.wants_write(region, &final_write, look) {
+        for poll in 0.. {
+            if self.should_retry_write(region, &final_write, poll) {
                 let key = Bytes::from_static(FINAL_KEY);
                 final_write.tried.insert(self.write(region, key));
             }
             self.advance_and_check()?;
-            let is_answered =
+            let is_acked =
                 final_write.written().is_none() && self.any_done(region, &final_write.tried);
-            let lead = self.leader_of(region).map(|(_, lead)| lead);
-            final_write.update(lead, is_answered);
+            let leader = self.leader_of(region).map(|(_, leader)| leader);
+            final_write.update(leader, is_acked);
             let written = final_write.written();
             if let Some(written) = written {
                 match self.check_converged(written) {
@@ -117,7 +117,7 @@ impl SoakRun {
             }
             if self.now() >= end && written.is_none() {
                 return match self.check_converged(LogIndex::new(MAX_SAFE)) {
-                    Ok(()) => unreachable!("nothing is written up to there"),
+                    Ok(()) => unreachable!("no log reaches the maximum index"),
                     Err(reason) => self.excused_or(reason),
                 };
             }
@@ -134,7 +134,7 @@ impl SoakRun {
             while !self.any_done(region, &tried) {
                 if self.now() >= end {
                     let reason = self.check_converged(LogIndex::new(MAX_SAFE));
-                    return self.excused_or(reason.expect_err("nothing is written up to there"));
+                    return self.excused_or(reason.expect_err("no log reaches the maximum index"));
                 }
                 if !self.any_open(region, &tried) {
                     let key = key.clone();
@@ -158,24 +158,24 @@ impl SoakRun {
 
     /// Returns the convergence deadline for a phase that starts at `from`.
     fn deadline_from(&self, from: VirtualTime) -> VirtualTime {
-        from.plus(CONVERGE_TIMEOUTS * self.timeout_us())
+        from.plus(CONVERGE_TIMEOUTS * self.election_timeout_us())
     }
 
     /// The minimum election timeout, in microseconds.
-    pub(super) fn timeout_us(&self) -> u64 {
+    pub(super) fn election_timeout_us(&self) -> u64 {
         let settings = self.sim.conductor().settings();
         settings.election_ticks * settings.tick_ms * US_PER_MS
     }
 
     /// Whether to retry a group's final write. Only one attempt is pending at a time, because a
     /// session runs operations sequentially and further attempts would queue up.
-    pub(super) fn wants_write(
+    pub(super) fn should_retry_write(
         &self,
         region: RegionId,
         final_write: &FinalWrite,
-        look: u64,
+        poll: u64,
     ) -> bool {
-        let is_due = look.is_multiple_of(POLLS_PER_WRITE);
+        let is_due = poll.is_multiple_of(POLLS_PER_WRITE);
         is_due && final_write.written().is_none() && !self.any_open(region, &final_write.tried)
     }
 
@@ -191,27 +191,27 @@ impl SoakRun {
         conductor.drive(verification_client(region), command)
     }
 
-    fn any(
+    fn any_in_state(
         &self,
         region: RegionId,
-        of: &BTreeSet<OperationId>,
+        ids: &BTreeSet<OperationId>,
         is_wanted: impl Fn(&OperationState) -> bool,
     ) -> bool {
         let conductor = self.sim.conductor();
-        let mut states = of
+        let mut states = ids
             .iter()
             .filter_map(|id| conductor.operation_state(verification_client(region), *id));
         states.any(is_wanted)
     }
 
-    pub(super) fn any_done(&self, region: RegionId, of: &BTreeSet<OperationId>) -> bool {
-        self.any(region, of, |state| {
+    pub(super) fn any_done(&self, region: RegionId, ids: &BTreeSet<OperationId>) -> bool {
+        self.any_in_state(region, ids, |state| {
             matches!(state, OperationState::Done { .. })
         })
     }
 
-    pub(super) fn any_open(&self, region: RegionId, of: &BTreeSet<OperationId>) -> bool {
-        self.any(region, of, |state| *state == OperationState::Open)
+    pub(super) fn any_open(&self, region: RegionId, ids: &BTreeSet<OperationId>) -> bool {
+        self.any_in_state(region, ids, |state| *state == OperationState::Open)
     }
 
     fn check_converged(&self, written: LogIndex) -> Result<(), Reason> {
@@ -221,8 +221,8 @@ impl SoakRun {
             stores: &self.plan.core,
             written,
         };
-        let judged = self.checker.converged(self.moment(), &input);
-        judged.map_err(Reason::Violation)
+        let result = self.checker.converged(self.moment(), &input);
+        result.map_err(Reason::Violation)
     }
 
     /// Excuses the run if the stores' conditions explain its unavailability, and fails with
@@ -252,8 +252,8 @@ impl SoakRun {
             };
         };
         match &store.state {
-            SavedLife::Stopped(Stop::CorruptRow { .. }) => Condition::DiskCorrupt,
-            SavedLife::Crashed => Condition::Unreachable,
+            SavedProcessState::Stopped(Stop::CorruptRow { .. }) => Condition::DiskCorrupt,
+            SavedProcessState::Crashed => Condition::Unreachable,
             _ if !self.plan.core.contains(&id) => Condition::Unreachable,
             _ if store.is_full => Condition::DiskFull,
             _ => Condition::Available,

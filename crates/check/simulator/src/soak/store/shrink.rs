@@ -1,6 +1,6 @@
-//! Makes a failing store run smaller: fewer faults, and a smaller cluster with fewer clients.
+//! Shrinks a failing store run to fewer faults, stores and clients.
 //!
-//! Every try runs to its end, with the healing and the check of the history. A try with more events
+//! Each candidate runs through healing and the history check. A candidate with more events
 //! than the smallest run so far is stopped.
 
 use types::{
@@ -11,16 +11,16 @@ use types::{
 use super::{
     super::{
         Failure, InjectedBug, Profile, SeedReport,
-        small::{Rerun, Small},
+        shrunk::{Rerun, ShrunkFailure},
     },
     Plan, Reason, SoakRun,
 };
-use crate::shrink::{Reproduction, Step, shrink as fewer_steps};
+use crate::shrink::{Reproduction, Step, shrink as shrink_steps};
 use cluster::{ClientLoop, KeyChoice, sim::HostConfig};
 
 /// The budget is spent in this many parts. After each part the cluster is simplified. The last part
 /// is reserved for removing useless steps.
-const PARTS: u32 = 4;
+const BUDGET_PARTS: u32 = 4;
 
 /// See [`crate::soak::shrink`].
 pub(in super::super) fn shrink(
@@ -28,8 +28,8 @@ pub(in super::super) fn shrink(
     profile: Profile,
     bug: Option<InjectedBug>,
     budget: u32,
-) -> Option<Small> {
-    let plan = Plan::of(seed, profile, bug);
+) -> Option<ShrunkFailure> {
+    let plan = Plan::for_seed(seed, profile, bug);
     let mut soak_run = SoakRun::with_rules(plan.clone(), bug);
     let reason = soak_run.finish(&mut SeedReport::new(seed)).err()?;
     let before = soak_run.failure(seed, &reason);
@@ -39,7 +39,7 @@ pub(in super::super) fn shrink(
         bug,
         reason,
         events,
-        broken_at: None,
+        failed_at: None,
         tries: 0,
         budget,
     };
@@ -47,10 +47,10 @@ pub(in super::super) fn shrink(
     let run = search.remove_useless_steps(run);
     let (tries, events) = (search.tries, (events, search.events));
     let rerun = Rerun::Stores(Box::new(search.plan), run);
-    Small::new(before, events, tries, rerun, bug)
+    ShrunkFailure::new(before, events, tries, rerun, bug)
 }
 
-/// Runs a small run again.
+/// Repeats a shrunk run.
 pub(in super::super) fn run_again(
     seed: u64,
     plan: &Plan,
@@ -71,7 +71,7 @@ struct ClusterSearch {
     /// The number of events in the smallest failing run so far.
     events: u64,
     /// When the smallest run fails. `None` if it fails after the healing began.
-    broken_at: Option<VirtualTime>,
+    failed_at: Option<VirtualTime>,
     tries: u32,
     budget: u32,
 }
@@ -80,17 +80,19 @@ impl ClusterSearch {
     /// Removes everything that the failure does not need, from the run and from its cluster. `None`
     /// if no run fails in the same way.
     fn shrink(&mut self, mut run: Reproduction) -> Option<Reproduction> {
-        let share = self.budget.div_ceil(PARTS);
+        let share = self.budget.div_ceil(BUDGET_PARTS);
         let mut is_found = false;
-        self.simplify(&run, &SIMPLER);
+        self.simplify(&run, &SIMPLIFICATIONS);
         while self.tries + share < self.budget {
             let last = self.events;
-            let Some(shrunk) = fewer_steps(run.clone(), share, |run| self.fails(run)) else {
+            let Some(shrunk) =
+                shrink_steps(run.clone(), share, |run| self.events_until_failure(run))
+            else {
                 break;
             };
             is_found = true;
-            run = self.cut_short(shrunk.run);
-            self.simplify(&run, &SIMPLER);
+            run = self.truncate_after_failure(shrunk.run);
+            self.simplify(&run, &SIMPLIFICATIONS);
             if self.events == last {
                 break;
             }
@@ -100,7 +102,7 @@ impl ClusterSearch {
 
     /// The number of events until a run fails in the same way. `None` if it does not, or if it
     /// takes more events than the smallest run so far.
-    fn fails(&mut self, run: &Reproduction) -> Option<u64> {
+    fn events_until_failure(&mut self, run: &Reproduction) -> Option<u64> {
         self.tries += 1;
         let plan = self.plan.with_faults(run);
         let mut report = SeedReport::new(run.seed);
@@ -112,18 +114,18 @@ impl ClusterSearch {
             return None;
         }
         // A run that also fails with the correct rules does not show the bug.
-        let is_sound = |_| SoakRun::with_rules(plan, None).finish(&mut report).is_ok();
-        if !self.bug.is_none_or(is_sound) {
+        let passes_without_bug = |_| SoakRun::with_rules(plan, None).finish(&mut report).is_ok();
+        if !self.bug.is_none_or(passes_without_bug) {
             return None;
         }
         self.events = events;
-        self.broken_at = soak_run.effective_faults.is_none().then(|| soak_run.now());
+        self.failed_at = soak_run.effective_faults.is_none().then(|| soak_run.now());
         Some(events)
     }
 
     /// Returns `other` if it fails, too, or else `run`.
-    fn prefer(&mut self, other: Reproduction, run: Reproduction) -> Reproduction {
-        if self.tries < self.budget && self.fails(&other).is_some() {
+    fn keep_if_failing(&mut self, other: Reproduction, run: Reproduction) -> Reproduction {
+        if self.tries < self.budget && self.events_until_failure(&other).is_some() {
             other
         } else {
             run
@@ -131,66 +133,66 @@ impl ClusterSearch {
     }
 
     /// Removes the steps after the failure.
-    fn cut_short(&mut self, run: Reproduction) -> Reproduction {
-        let Some(broken_at) = self.broken_at else {
+    fn truncate_after_failure(&mut self, run: Reproduction) -> Reproduction {
+        let Some(failed_at) = self.failed_at else {
             return run;
         };
-        let mut left_us = broken_at.get() + US_PER_MS;
+        let mut remaining_us = failed_at.get() + US_PER_MS;
         let mut short = run.clone();
         short.steps.clear();
         for step in &run.steps {
             let pause_us = step.pause_us.unwrap_or_default();
-            if pause_us > left_us {
-                let (pause_us, script_step) = (Some(left_us), None);
+            if pause_us > remaining_us {
+                let (pause_us, script_step) = (Some(remaining_us), None);
                 short.steps.push(Step {
                     pause_us,
                     script_step,
                 });
-                return self.prefer(short, run);
+                return self.keep_if_failing(short, run);
             }
-            left_us -= pause_us;
+            remaining_us -= pause_us;
             short.steps.push(step.clone());
         }
         run
     }
 
-    /// Removes steps that change nothing, and stops of time that do not matter.
+    /// Removes steps that change nothing, and merges unnecessary pauses.
     fn remove_useless_steps(&mut self, mut run: Reproduction) -> Reproduction {
         for nth in (0..run.steps.len()).rev() {
             if run.steps[nth].script_step.is_some() {
-                let mut without_it = run.clone();
-                without_it.steps[nth].script_step = None;
-                run = self.prefer(without_it, run);
+                let mut without_step = run.clone();
+                without_step.steps[nth].script_step = None;
+                run = self.keep_if_failing(without_step, run);
             }
             if run.steps[nth].script_step.is_none() && nth + 1 < run.steps.len() {
                 let mut merged = run.clone();
                 let stop = merged.steps.remove(nth);
                 let pauses = [stop.pause_us, merged.steps[nth].pause_us];
                 merged.steps[nth].pause_us = Some(pauses.into_iter().flatten().sum());
-                run = self.prefer(merged, run);
+                run = self.keep_if_failing(merged, run);
             }
         }
         run
     }
 
-    /// Simplifies the cluster in all these ways at once. If the run then no longer fails, it tries
-    /// each half of them alone.
-    fn simplify(&mut self, run: &Reproduction, ways: &[fn(&mut Plan)]) {
+    /// Simplifies the cluster with all `changes` at once. If the run no longer fails, tries
+    /// each half separately.
+    fn simplify(&mut self, run: &Reproduction, changes: &[fn(&mut Plan)]) {
         let mut plan = self.plan.clone();
-        for simplify in ways {
+        for simplify in changes {
             simplify(&mut plan);
         }
         if plan == self.plan || self.tries >= self.budget {
             return;
         }
         let before = std::mem::replace(&mut self.plan, plan);
-        if self.fails(run).is_some() {
+        if self.events_until_failure(run).is_some() {
             return;
         }
         self.plan = before;
-        if ways.len() > 1 {
-            let (one, other) = ways.split_at(ways.len() / 2);
-            self.simplify(run, one);
+        if changes.len() > 1 {
+            let (first, other) = changes.split_at(changes.len() / 2);
+            self.simplify(run, first);
             self.simplify(run, other);
         }
     }
@@ -198,7 +200,7 @@ impl ClusterSearch {
 
 /// Ways to make a cluster simpler. Except for the last one, the result is a cluster that some seed
 /// could have drawn.
-const SIMPLER: [fn(&mut Plan); 20] = [
+const SIMPLIFICATIONS: [fn(&mut Plan); 20] = [
     |plan| plan.config.host = reliable_host(plan.config.host.seed),
     |plan| plan.core.clear(),
     |plan| plan.clients.scan_permille = 0,
@@ -218,7 +220,7 @@ const SIMPLER: [fn(&mut Plan); 20] = [
         (settings.heartbeat_ticks, settings.election_ticks) = (4, 8);
     },
     |plan| {
-        of_regions(plan, |settings| {
+        if_multiraft(plan, |settings| {
             (
                 settings.region_heartbeat_ticks,
                 settings.store_heartbeat_ticks,
@@ -226,20 +228,20 @@ const SIMPLER: [fn(&mut Plan); 20] = [
         });
     },
     |plan| {
-        of_regions(plan, |settings| {
+        if_multiraft(plan, |settings| {
             (settings.balance_region, settings.balance_leader) = (false, false);
         });
     },
     |plan| {
-        of_regions(plan, |settings| {
+        if_multiraft(plan, |settings| {
             (settings.repair, settings.replicas) = (false, 3);
         });
     },
-    |plan| of_regions(plan, |settings| settings.max_raft_state_bytes = 0),
-    |plan| of_regions(plan, |settings| settings.region_max_bytes = 0),
+    |plan| if_multiraft(plan, |settings| settings.max_raft_state_bytes = 0),
+    |plan| if_multiraft(plan, |settings| settings.region_max_bytes = 0),
 ];
 
-/// A host that causes no faults by itself.
+/// Returns a host that injects no faults of its own.
 fn reliable_host(seed: u64) -> HostConfig {
     HostConfig {
         observe: true,
@@ -249,7 +251,7 @@ fn reliable_host(seed: u64) -> HostConfig {
 }
 
 /// Changes settings that matter only with a scheduler.
-fn of_regions(plan: &mut Plan, change: impl Fn(&mut Settings)) {
+fn if_multiraft(plan: &mut Plan, change: impl Fn(&mut Settings)) {
     if plan.profile == Profile::MultiRaft {
         change(&mut plan.config.cluster.settings);
     }

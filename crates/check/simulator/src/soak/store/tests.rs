@@ -11,18 +11,18 @@ use super::{
     super::{
         expected_unavailable::{Condition, expected_unavailable},
         history::{tests::read, verification_client},
-        tests::{REGISTRIES, of_machines},
+        tests::{REGISTRIES, registry_bug},
     },
-    newest::{LatestRegion, Membership, Unavailable},
+    membership::{LatestRegion, Membership, Unavailable},
     *,
 };
 use cluster::sim::ScriptStep;
 
 /// Returns a just-healed cluster with no corrupted or wiped disks and all stores in the core.
-fn healed(seed: u64) -> SoakRun {
+fn healed_run(seed: u64) -> SoakRun {
     let mut plan = Plan::draw(seed, Profile::Store);
     let stores = plan.config.cluster.settings.stores;
-    let spared = |script_step: &ScriptStep| {
+    let keeps_disk = |script_step: &ScriptStep| {
         !matches!(
             script_step,
             ScriptStep::Act(Action::CorruptRow { .. } | Action::Wipe { .. })
@@ -30,14 +30,14 @@ fn healed(seed: u64) -> SoakRun {
     };
     plan.config
         .script
-        .retain(|(_, script_step)| spared(script_step));
+        .retain(|(_, script_step)| keeps_disk(script_step));
     plan.lost_disks.clear();
     plan.core = (1..=stores).map(StoreId::new).collect();
     let mut soak_run = SoakRun::new(plan);
     let until = soak_run.plan.until;
-    soak_run.advance_to(until).expect("nothing is broken");
+    soak_run.advance_to(until).expect("invariant violated");
     soak_run.heal();
-    soak_run.advance_and_check().expect("nothing is broken");
+    soak_run.advance_and_check().expect("invariant violated");
     soak_run
 }
 
@@ -58,7 +58,7 @@ const LOSSES: [(Loss, ExpectedUnavailable); 4] = [
 ];
 
 impl SoakRun {
-    fn lose(&mut self, store: StoreId, loss: Loss) {
+    fn inject_loss(&mut self, store: StoreId, loss: Loss) {
         if !matches!(loss, Loss::Full) {
             self.act(Action::Crash { store });
         }
@@ -78,11 +78,11 @@ impl SoakRun {
                 self.act(Action::Wipe { store, identity });
             }
         }
-        self.advance_and_check().expect("nothing is broken");
+        self.advance_and_check().expect("invariant violated");
     }
 
     /// How many stores can be lost without losing the quorum.
-    fn spare(&self) -> usize {
+    fn tolerated_failures(&self) -> usize {
         (self.plan.core.len() - 1) / 2
     }
 }
@@ -90,10 +90,10 @@ impl SoakRun {
 #[test]
 fn quorum_loss_is_excused() {
     for (seed, (loss, expected_unavailable)) in (0..).zip(LOSSES) {
-        let mut soak_run = healed(seed);
-        let spare = soak_run.spare();
+        let mut soak_run = healed_run(seed);
+        let spare = soak_run.tolerated_failures();
         for store in soak_run.plan.core.clone().into_iter().take(spare + 1) {
-            soak_run.lose(store, loss);
+            soak_run.inject_loss(store, loss);
         }
         assert_eq!(
             soak_run.settle(),
@@ -106,11 +106,11 @@ fn quorum_loss_is_excused() {
 #[test]
 fn minority_loss_is_not_excused_and_converges() {
     for (seed, (loss, _)) in (0..).zip(LOSSES) {
-        let mut soak_run = healed(seed);
-        let spare = soak_run.spare();
+        let mut soak_run = healed_run(seed);
+        let spare = soak_run.tolerated_failures();
         let lost: Vec<StoreId> = soak_run.plan.core.iter().copied().take(spare).collect();
         for store in &lost {
-            soak_run.lose(*store, loss);
+            soak_run.inject_loss(*store, loss);
         }
         assert_eq!(
             expected_unavailable(&soak_run.conditions()),
@@ -129,7 +129,7 @@ fn minority_loss_is_not_excused_and_converges() {
 #[test]
 fn stuck_core_with_quorum_is_violation() {
     for seed in 0..5 {
-        let mut soak_run = healed(seed);
+        let mut soak_run = healed_run(seed);
         let set = Action::Set {
             name: "loss_permille".to_owned(),
             value: 1_000,
@@ -141,7 +141,7 @@ fn stuck_core_with_quorum_is_violation() {
 }
 
 #[test]
-fn a_run_can_be_repeated_from_its_list_of_steps() {
+fn step_list_reproduces_run() {
     for profile in [Profile::Store, Profile::MultiRaft] {
         for seed in 0..2 {
             let plan = Plan::draw(seed, profile);
@@ -158,8 +158,8 @@ fn a_run_can_be_repeated_from_its_list_of_steps() {
 }
 
 #[test]
-fn a_false_answer_to_a_client_is_found_in_the_history() {
-    let mut soak_run = healed(1);
+fn history_check_detects_wrong_response() {
+    let mut soak_run = healed_run(1);
     assert_eq!(soak_run.settle(), Ok(End::Converged));
     let mut report = SeedReport::new(1);
     soak_run.fill_report(&mut report);
@@ -168,7 +168,7 @@ fn a_false_answer_to_a_client_is_found_in_the_history() {
         .client_history
         .add(read(key, Some("never written"), soak_run.now()));
     let Err(reason) = soak_run.check_history(&mut report) else {
-        panic!("the answer was accepted");
+        panic!("the wrong response was not detected");
     };
     let failure = soak_run.failure(1, &reason);
     assert!(
@@ -182,25 +182,25 @@ fn a_false_answer_to_a_client_is_found_in_the_history() {
 
 #[test]
 fn injected_bug_stays_active_after_restart() {
-    for (name, of_stores) in [("mute", true), ("believes", false)] {
+    for (name, is_store_bug) in [("drops_votes", true), ("accepts_stale", false)] {
         let plan = Plan::draw(1, Profile::MultiRaft);
         let mut soak_run = SoakRun::with_rule_registries(plan, REGISTRIES);
-        soak_run.inject_bug(&of_machines(name));
+        soak_run.inject_bug(&registry_bug(name));
         for store in [StoreId::new(1), StoreId::SCHEDULER] {
-            soak_run.advance_and_check().expect("nothing is broken");
+            soak_run.advance_and_check().expect("invariant violated");
             soak_run.act(Action::Crash { store });
             soak_run.act(Action::Start { store });
         }
         let soon = soak_run.now().plus(US_PER_MS * 200);
-        soak_run.advance_to(soon).expect("nothing is broken");
-        let wanted = |is_its: bool| is_its.then(|| name.to_owned());
+        soak_run.advance_to(soon).expect("invariant violated");
+        let wanted = |is_active: bool| is_active.then(|| name.to_owned());
         for store in soak_run.sim.conductor_mut().frame().stores {
-            assert_eq!(store.rules_in_force, wanted(of_stores), "{}", store.id);
+            assert_eq!(store.rules_in_force, wanted(is_store_bug), "{}", store.id);
         }
         let scheduler = soak_run.sim.node(StoreId::SCHEDULER);
         let scheduler = scheduler.and_then(|node| node.scheduler());
-        let rules = scheduler.expect("it runs").view().rules;
-        assert_eq!(rules, wanted(!of_stores));
+        let rules = scheduler.expect("scheduler is not running").view().rules;
+        assert_eq!(rules, wanted(!is_store_bug));
     }
 }
 
@@ -210,11 +210,11 @@ fn stuck_region_trace_lists_each_peer() {
     plan.config.cluster.settings.sessions = types::settings::Override::On;
     let mut soak_run = SoakRun::new(plan);
     soak_run.heal();
-    soak_run.advance_and_check().expect("nothing is broken");
+    soak_run.advance_and_check().expect("invariant violated");
     let (name, value) = ("loss_permille".to_owned(), 1_000);
     soak_run.act(Action::Set { name, value });
     let Err(reason @ Reason::Stuck { .. }) = soak_run.settle_regions() else {
-        panic!("a region took a write that reached no other store");
+        panic!("expected a stuck region under total message loss");
     };
     let failure = soak_run.failure(3, &reason);
     assert!(failure.what.starts_with("R17 liveness: S"), "{failure}");
@@ -229,25 +229,25 @@ fn stuck_region_trace_lists_each_peer() {
             .operation_state(verification_client(RegionId::new(1)), *id);
         state == Some(&OperationState::Open)
     });
-    assert!(operations.count() <= 1, "writes to one region pile up");
+    assert!(operations.count() <= 1, "too many pending writes");
 }
 
 /// Returns each region's voter stores and its expected unavailability, if any.
 fn voters_and_reasons(soak_run: &SoakRun) -> Vec<(Vec<StoreId>, Option<ExpectedUnavailable>)> {
-    let newest = soak_run.newest().into_values();
-    let of_region = |newest: LatestRegion| {
-        let peers = newest.region.peers.iter();
+    let latest = soak_run.latest_regions().into_values();
+    let summarize = |latest: LatestRegion| {
+        let peers = latest.region.peers.iter();
         (
             peers.map(|peer| peer.store).collect(),
-            newest.expected_unavailable,
+            latest.expected_unavailable,
         )
     };
-    newest.map(of_region).collect()
+    latest.map(summarize).collect()
 }
 
 /// Runs seven stores without faults. Also returns a pair of stores on which some regions, but not
 /// all, have two voters.
-fn spread() -> (SoakRun, [StoreId; 2]) {
+fn multi_region_run() -> (SoakRun, [StoreId; 2]) {
     let mut plan = Plan::draw(5, Profile::MultiRaft);
     plan.set_dialect(Preset::TinyKv);
     plan.config.script.clear();
@@ -260,7 +260,7 @@ fn spread() -> (SoakRun, [StoreId; 2]) {
     (settings.balance_region, settings.repair) = (true, false);
     plan.core = (1..=7).map(StoreId::new).collect();
     let mut soak_run = SoakRun::new(plan);
-    soak_run.run_faults().expect("nothing is broken");
+    soak_run.run_faults().expect("invariant violated");
     soak_run.heal();
     assert_eq!(soak_run.settle_regions(), Ok(End::Converged));
     let voters = voters_and_reasons(&soak_run);
@@ -270,16 +270,16 @@ fn spread() -> (SoakRun, [StoreId; 2]) {
     };
     let stores = 1..=7;
     let mut pairs = stores.flat_map(|one| (1..one).map(move |two| [one, two].map(StoreId::new)));
-    let pair = pairs.find(both).expect("regions are on many stores");
+    let pair = pairs.find(both).expect("no suitable pair of stores");
     (soak_run, pair)
 }
 
 #[test]
 fn only_regions_without_quorum_are_excused() {
     for (loss, expected_unavailable) in LOSSES {
-        let (mut soak_run, pair) = spread();
+        let (mut soak_run, pair) = multi_region_run();
         for store in pair {
-            soak_run.lose(store, loss);
+            soak_run.inject_loss(store, loss);
         }
         for (voters, found) in voters_and_reasons(&soak_run) {
             let has_lost = pair.iter().all(|store| voters.contains(store));
@@ -303,9 +303,9 @@ fn only_regions_without_quorum_are_excused() {
 
 #[test]
 fn excused_region_does_not_mask_stuck_region() {
-    let (mut soak_run, pair) = spread();
+    let (mut soak_run, pair) = multi_region_run();
     for store in pair {
-        soak_run.lose(store, Loss::Crashed);
+        soak_run.inject_loss(store, Loss::Crashed);
     }
     let (name, value) = ("loss_permille".to_owned(), 1_000);
     soak_run.act(Action::Set { name, value });
@@ -315,12 +315,16 @@ fn excused_region_does_not_mask_stuck_region() {
 
 #[test]
 fn missing_peer_without_fault_is_not_excused() {
-    let (soak_run, _) = spread();
-    let newest = soak_run.newest().into_values().next().expect("a region");
-    let peers = newest.region.peers.iter().map(|peer| peer.id);
+    let (soak_run, _) = multi_region_run();
+    let latest = soak_run
+        .latest_regions()
+        .into_values()
+        .next()
+        .expect("no region");
+    let peers = latest.region.peers.iter().map(|peer| peer.id);
     let mut membership = Membership {
-        members: ConfState::of_voters(peers.collect()),
-        region: newest.region,
+        members: ConfState::from_voters(peers.collect()),
+        region: latest.region,
     };
     membership.region.id = RegionId::new(1_000);
     let reason = soak_run.expected_unavailable_of(&membership, &Unavailable::new());
@@ -329,13 +333,13 @@ fn missing_peer_without_fault_is_not_excused() {
 
 /// Adds a learner to a three-voter region. Returns the region ID and the leader's configuration.
 fn add_learner(soak_run: &mut SoakRun) -> (RegionId, ConfState) {
-    let led = soak_run
+    let leader = soak_run
         .region_leaders()
         .into_iter()
         .next()
-        .expect("a region");
-    let (region, mut stores) = (led.region.id, soak_run.store_ids());
-    stores.retain(|store| led.region.peer_on(*store).is_none());
+        .expect("no region");
+    let (region, mut stores) = (leader.region.id, soak_run.store_ids());
+    stores.retain(|store| leader.region.peer_on(*store).is_none());
     let (name, value) = ("via_learner".to_owned(), 1);
     soak_run.act(Action::Set { name, value });
     let store = stores[0];
@@ -344,9 +348,11 @@ fn add_learner(soak_run: &mut SoakRun) -> (RegionId, ConfState) {
     let request = OperatorRequest::AddPeer { region, store };
     soak_run.act(Action::Operator { request });
     let soon = soak_run.now().plus(US_PER_MS * 2_000);
-    soak_run.advance_to(soon).expect("nothing is broken");
-    let mut groups = soak_run.groups_on(led.store);
-    let (_, raft) = groups.find(|(of, _)| of.id == region).expect("it leads");
+    soak_run.advance_to(soon).expect("invariant violated");
+    let mut groups = soak_run.groups_on(leader.store);
+    let (_, raft) = groups
+        .find(|(meta, _)| meta.id == region)
+        .expect("leader has no peer");
     let members = raft.conf_state().clone();
     assert_eq!((members.voters.len(), members.learners.len()), (3, 1));
     (region, members)
@@ -354,48 +360,55 @@ fn add_learner(soak_run: &mut SoakRun) -> (RegionId, ConfState) {
 
 #[test]
 fn membership_outlives_stores_and_excludes_learners() {
-    let (mut soak_run, _) = spread();
+    let (mut soak_run, _) = multi_region_run();
     let (region, members) = add_learner(&mut soak_run);
-    let known = soak_run.memberships_of_scheduler().into_iter();
+    let known = soak_run.scheduler_memberships().into_iter();
     let mut known = known.filter(|known| known.region.id == region);
     assert_eq!(known.next().map(|known| known.members), Some(members));
-    let homes = soak_run.newest().remove(&region).expect("it is there");
-    for peer in homes.region.peers {
+    let before = soak_run
+        .latest_regions()
+        .remove(&region)
+        .expect("region is missing");
+    for peer in before.region.peers {
         soak_run.plan.core.retain(|store| *store != peer.store);
-        soak_run.lose(peer.store, Loss::Crashed);
+        soak_run.inject_loss(peer.store, Loss::Crashed);
     }
-    let newest = soak_run.newest().remove(&region).expect("disks name it");
-    assert_eq!(newest.region.peers.len(), 4);
-    let reason = newest.expected_unavailable;
+    let latest = soak_run
+        .latest_regions()
+        .remove(&region)
+        .expect("region is not on disk");
+    assert_eq!(latest.region.peers.len(), 4);
+    let reason = latest.expected_unavailable;
     assert_eq!(reason, Some(ExpectedUnavailable::QuorumLost));
 }
 
 #[test]
 fn unavailable_region_blocks_overlapping_regions() {
-    let (soak_run, _) = spread();
-    let led = soak_run
+    let (soak_run, _) = multi_region_run();
+    let leader = soak_run
         .region_leaders()
         .into_iter()
         .next()
-        .expect("a region");
-    let mut other = led.region.clone();
+        .expect("no region");
+    let mut other = leader.region.clone();
     other.id = RegionId::new(1_000);
     let mut unavailable = Unavailable::new();
-    let condition = soak_run.condition_for(led.store, &other, &unavailable);
+    let condition = soak_run.condition_for(leader.store, &other, &unavailable);
     assert_eq!(condition, Condition::Available);
-    unavailable.insert(led.region.id, ExpectedUnavailable::QuorumLost);
-    let condition = soak_run.condition_for(led.store, &other, &unavailable);
+    unavailable.insert(leader.region.id, ExpectedUnavailable::QuorumLost);
+    let condition = soak_run.condition_for(leader.store, &other, &unavailable);
     assert_eq!(condition, Condition::Unreachable);
-    let condition = soak_run.condition_for(led.store, &led.region, &unavailable);
+    let condition = soak_run.condition_for(leader.store, &leader.region, &unavailable);
     assert_eq!(condition, Condition::Available);
 }
 
 #[test]
 fn each_fault_appears_in_some_but_not_all_plans() {
-    let comes = |plan: &Plan, is_it: fn(&Action) -> bool| {
+    let contains = |plan: &Plan, predicate: fn(&Action) -> bool| {
         let mut script = plan.config.script.iter();
-        script
-            .any(|(_, script_step)| matches!(script_step, ScriptStep::Act(action) if is_it(action)))
+        script.any(
+            |(_, script_step)| matches!(script_step, ScriptStep::Act(action) if predicate(action)),
+        )
     };
     let kinds: [fn(&Action) -> bool; 8] = [
         |action| matches!(action, Action::Crash { .. }),
@@ -410,10 +423,10 @@ fn each_fault_appears_in_some_but_not_all_plans() {
     for profile in [Profile::Store, Profile::MultiRaft] {
         let plans: Vec<Plan> = (0..200).map(|seed| Plan::draw(seed, profile)).collect();
         for (nth, kind) in kinds.iter().enumerate() {
-            let count = plans.iter().filter(|plan| comes(plan, *kind)).count();
+            let count = plans.iter().filter(|plan| contains(plan, *kind)).count();
             assert!((20..190).contains(&count), "{profile:?}, {nth}: {count}");
         }
-        for kind in FaultKind::OF_MESSAGES {
+        for kind in FaultKind::MESSAGE_FAULTS {
             let count = plans
                 .iter()
                 .filter(|plan| plan.message_faults.contains(&kind));

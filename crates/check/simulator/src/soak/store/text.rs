@@ -8,7 +8,7 @@ use types::{
 };
 
 /// Formats an operation as one line.
-pub(super) fn in_words(operation: &Operation) -> String {
+pub(super) fn format_operation(operation: &Operation) -> String {
     let Operation {
         client,
         action,
@@ -25,19 +25,19 @@ pub(super) fn in_words(operation: &Operation) -> String {
 
 fn format_action(action: &Action) -> String {
     use Action::{Append, CompareAndSet, Delete, Get, Put};
-    let shown = |value: &Vec<u8>| String::from_utf8_lossy(value).into_owned();
-    let known = |value: &Option<Vec<u8>>| value.as_ref().map_or("nothing".to_owned(), shown);
+    let text = |value: &Vec<u8>| String::from_utf8_lossy(value).into_owned();
+    let formatted = |value: &Option<Vec<u8>>| value.as_ref().map_or("nothing".to_owned(), text);
     match action {
-        Get { value } => format!("get is {}", known(value)),
-        Put { value } => format!("put {}", shown(value)),
-        Append { value } => format!("append {}", shown(value)),
+        Get { value } => format!("get returned {}", formatted(value)),
+        Put { value } => format!("put {}", text(value)),
+        Append { value } => format!("append {}", text(value)),
         Delete => "delete".to_owned(),
         CompareAndSet {
             expected,
             value,
             ok,
         } => {
-            let (expected, value) = (known(expected), shown(value));
+            let (expected, value) = (formatted(expected), text(value));
             format!("swap {expected} for {value}, done: {ok}")
         }
     }
@@ -57,11 +57,11 @@ fn role_suffix(members: &ConfState, peer: PeerId) -> &'static str {
 /// Formats a peer's current state as one line.
 pub(super) fn format_peer(store: StoreId, view: &PeerView, members: &ConfState) -> String {
     let epoch = view.region.epoch;
-    let known = view.region.peers.iter().map(|peer| {
+    let formatted = view.region.peers.iter().map(|peer| {
         let vote = role_suffix(members, peer.id);
         format!("{} on {}{vote}", peer.id, peer.store)
     });
-    let known: Vec<String> = known.collect();
+    let formatted: Vec<String> = formatted.collect();
     let leader = match (view.role, view.leader) {
         (Role::Leader, _) => String::new(),
         (_, None) => " without a leader".to_owned(),
@@ -85,7 +85,7 @@ pub(super) fn format_peer(store: StoreId, view: &PeerView, members: &ConfState) 
         view.applied,
         epoch.version,
         epoch.conf_ver,
-        known.join(", "),
+        formatted.join(", "),
         view.snapshot,
     )
 }

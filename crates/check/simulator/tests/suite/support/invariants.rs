@@ -18,37 +18,37 @@ use types::{
     store::{Command, Proposal},
 };
 
-use super::{Sim, all};
+use super::{Sim, store_ids};
 
 /// Checks the invariants of Raft during a run.
 pub(crate) struct Invariants {
-    watch: invariants::Checker,
+    checker: invariants::Checker,
 }
 
 impl Invariants {
     /// Creates a checker for a run whose first region has a peer on every store.
-    pub(crate) fn of<N: Node>(sim: &Simulation<N>) -> Self {
+    pub(crate) fn new<N: Node>(sim: &Simulation<N>) -> Self {
         let region = sim.conductor().region();
-        let watch = new_checker(region);
-        Self { watch }
+        let checker = new_checker(region);
+        Self { checker }
     }
 
     /// Checks the events since the last call. Panics if an invariant is violated.
     pub(crate) fn check_invariants<N: Node>(&mut self, sim: &mut Simulation<N>) {
         let seed = sim.conductor().settings().seed;
-        if let Err(violation) = check_events(&mut self.watch, &sim.take_observed()) {
+        if let Err(violation) = check_events(&mut self.checker, &sim.take_observed()) {
             panic!("seed {seed}: {violation}");
         }
     }
 
     pub(crate) fn counts(&self) -> Counts {
-        self.watch.counts()
+        self.checker.counts()
     }
 }
 
 /// The commands of all acknowledged writes.
 pub(crate) fn acknowledged(history: &History) -> Vec<Command> {
-    let mut wanted: BTreeMap<(ClientId, OperationId), Command> = BTreeMap::new();
+    let mut invoked: BTreeMap<(ClientId, OperationId), Command> = BTreeMap::new();
     let mut done = Vec::new();
     for event in &history.events {
         match event {
@@ -58,14 +58,14 @@ pub(crate) fn acknowledged(history: &History) -> Vec<Command> {
                 command,
                 ..
             } => {
-                wanted.insert((*client, *operation), command.clone());
+                invoked.insert((*client, *operation), command.clone());
             }
             HistoryEvent::Returned {
                 client,
                 operation,
                 state: OperationState::Done { .. },
                 ..
-            } => done.extend(wanted.remove(&(*client, *operation))),
+            } => done.extend(invoked.remove(&(*client, *operation))),
             HistoryEvent::Returned { .. } => {}
         }
     }
@@ -75,8 +75,8 @@ pub(crate) fn acknowledged(history: &History) -> Vec<Command> {
 
 /// Asserts that every acknowledged put is in the log on every disk. The stores must already have
 /// converged, so that their logs hold only committed entries.
-pub(crate) fn check_all_kept(sim: &Sim, acknowledged: &[Command]) {
-    for store in all(sim) {
+pub(crate) fn assert_writes_persisted(sim: &Sim, acknowledged: &[Command]) {
+    for store in store_ids(sim) {
         let logged = values_in_log(sim, store);
         for command in acknowledged {
             if let Command::Put { value, .. } = command {
@@ -87,7 +87,7 @@ pub(crate) fn check_all_kept(sim: &Sim, acknowledged: &[Command]) {
 }
 
 fn values_in_log(sim: &Sim, store: StoreId) -> BTreeSet<Bytes> {
-    let image = sim.disk(store).expect("the store was started").image();
+    let image = sim.disk(store).expect("store has no disk").image();
     let mut values = BTreeSet::new();
     for row in &image.rows {
         let Ok(Content::RaftLog(run)) = rows::decode(row) else {

@@ -4,7 +4,7 @@ use std::ops::RangeInclusive;
 
 use types::until::{Until, UntilEvent};
 
-use super::{Cursor, INSTANT_MAX, Keyframe, Node, Playback, SeekError, Target, check_engine};
+use super::{Cursor, Keyframe, MAX_INSTANT, Node, Playback, SeekError, Target, check_engine};
 
 impl<N: Node> Playback<N> {
     /// Seeks to the next or previous event that matches `until`.
@@ -12,19 +12,19 @@ impl<N: Node> Playback<N> {
         let found = match is_later {
             // A replay does not check invariants.
             _ if until.event == UntilEvent::Violation => None,
-            true => self.next(until)?,
-            false => self.last(until)?,
+            true => self.find_next(until)?,
+            false => self.find_previous(until)?,
         };
         let (segment, seq) = found.ok_or(SeekError::NotFound { until, is_later })?;
-        self.play(segment, Target::Event(seq, None))
+        self.replay_to(segment, Target::Event(seq, None))
     }
 
     /// Returns the segment and sequence number of the next event that matches `until`.
-    fn next(&self, until: Until) -> Result<Option<(usize, u64)>, SeekError> {
-        let here = self.place();
-        let mut first = here.seq + 1;
-        for nth in here.segment..self.recording.segments.len() {
-            let start = self.start(nth, Target::Event(first, None));
+    fn find_next(&self, until: Until) -> Result<Option<(usize, u64)>, SeekError> {
+        let current = self.cursor();
+        let mut first = current.seq + 1;
+        for nth in current.segment..self.recording.segments.len() {
+            let start = self.nearest_keyframe(nth, Target::Event(first, None));
             let events = first..=self.recording.segments[nth].end.seq;
             if let Some(seq) = self.scan(start, events, until, true)? {
                 return Ok(Some((nth, seq)));
@@ -34,17 +34,18 @@ impl<N: Node> Playback<N> {
         Ok(None)
     }
 
-    /// Like [`Playback::next`], but searches backward. A replay only runs forward, so this scans
-    /// one keyframe interval at a time, starting with the latest. The match is usually nearby.
-    fn last(&self, until: Until) -> Result<Option<(usize, u64)>, SeekError> {
-        let here = self.place();
-        for nth in (0..=here.segment).rev() {
-            let mut last = match nth == here.segment {
-                true => here.seq.saturating_sub(1),
+    /// Like [`Playback::find_next`], but searches backward. A replay only runs forward, so this
+    /// scans one keyframe interval at a time, starting with the latest. The match is usually
+    /// nearby.
+    fn find_previous(&self, until: Until) -> Result<Option<(usize, u64)>, SeekError> {
+        let current = self.cursor();
+        for nth in (0..=current.segment).rev() {
+            let mut last = match nth == current.segment {
+                true => current.seq.saturating_sub(1),
                 false => self.recording.segments[nth].end.seq,
             };
             while last > 0 {
-                let start = self.start(nth, Target::Event(last, None));
+                let start = self.nearest_keyframe(nth, Target::Event(last, None));
                 let first = start.0.seq;
                 if let Some(seq) = self.scan(start, first..=last, until, false)? {
                     return Ok(Some((nth, seq)));
@@ -58,26 +59,26 @@ impl<N: Node> Playback<N> {
     /// Returns the first or last event in `events` that matches `until`.
     fn scan(
         &self,
-        (mut place, keyframe): (Cursor, Keyframe<N>),
+        (mut cursor, keyframe): (Cursor, Keyframe<N>),
         events: RangeInclusive<u64>,
         until: Until,
         is_first: bool,
     ) -> Result<Option<u64>, SeekError> {
-        let segment = &self.recording.segments[place.segment];
+        let segment = &self.recording.segments[cursor.segment];
         check_engine(segment)?;
         let mut replayer = keyframe.replayer(segment, &self.setup);
         replayer.conductor.run_until(Some(until));
         let mut found = None;
-        while replayer.replay_next(segment, &mut place, INSTANT_MAX)? {
+        while replayer.replay_next(segment, &mut cursor, MAX_INSTANT)? {
             drop(replayer.conductor.take_history());
             if replayer.conductor.is_round_open() {
                 continue;
             }
-            if place.seq > *events.end() {
+            if cursor.seq > *events.end() {
                 break;
             }
-            if replayer.conductor.take_reached() && events.contains(&place.seq) {
-                found = Some(place.seq);
+            if replayer.conductor.take_reached() && events.contains(&cursor.seq) {
+                found = Some(cursor.seq);
                 if is_first {
                     break;
                 }

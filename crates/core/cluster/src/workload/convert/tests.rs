@@ -27,8 +27,8 @@ impl Script {
         (client, operation)
     }
 
-    fn settle(&mut self, at: u64, name: (ClientId, OperationId), state: OperationState) {
-        let (client, operation) = name;
+    fn finish(&mut self, at: u64, id: (ClientId, OperationId), state: OperationState) {
+        let (client, operation) = id;
         let at = VirtualTime::new(at);
         self.history.push(HistoryEvent::Returned {
             client,
@@ -38,26 +38,27 @@ impl Script {
         });
     }
 
-    fn done(&mut self, at: u64, name: (ClientId, OperationId), result: CommandResult) {
+    fn done(&mut self, at: u64, id: (ClientId, OperationId), result: CommandResult) {
         let state = OperationState::Done {
             at: VirtualTime::new(at),
             result,
         };
-        self.settle(at, name, state);
+        self.finish(at, id, state);
     }
 
-    fn give_up(&mut self, at: u64, name: (ClientId, OperationId)) {
+    fn time_out(&mut self, at: u64, id: (ClientId, OperationId)) {
         let since = VirtualTime::new(at);
-        self.settle(at, name, OperationState::Unknown { since });
+        self.finish(at, id, OperationState::Unknown { since });
     }
 
     fn converted(&self) -> Converted {
-        self.history.convert().expect("a sound history")
+        self.history.convert().expect("history should be valid")
     }
 
     fn is_linearizable(&self) -> bool {
         let operations = self.converted().operations;
-        let history = linearizability::History::new(operations).expect("one thing at a time");
+        let history =
+            linearizability::History::new(operations).expect("each client should be sequential");
         match linearizability::check(&history, Budget::default()).verdict {
             Verdict::Linearizable { .. } => true,
             Verdict::NotLinearizable { .. } => false,
@@ -74,13 +75,13 @@ fn get() -> Command {
     Command::get(b("k"))
 }
 
-fn got(value: Option<&'static str>) -> CommandResult {
+fn get_result(value: Option<&'static str>) -> CommandResult {
     CommandResult::Get {
         value: value.map(b),
     }
 }
 
-fn swap(expected: Option<&'static str>, new: &'static str) -> Command {
+fn compare_and_set(expected: Option<&'static str>, new: &'static str) -> Command {
     Command::CompareAndSet {
         key: b("k"),
         expected: expected.map(b),
@@ -88,7 +89,7 @@ fn swap(expected: Option<&'static str>, new: &'static str) -> Command {
     }
 }
 
-fn swapped(swapped: bool, found: Option<&'static str>) -> CommandResult {
+fn cas_result(swapped: bool, found: Option<&'static str>) -> CommandResult {
     CommandResult::CompareAndSet {
         swapped,
         found: found.map(b),
@@ -105,32 +106,32 @@ fn wrong_result_is_detected_for_each_command() {
     let steps = [
         (put("1"), CommandResult::Put, Some(CommandResult::Delete)),
         (append, CommandResult::Append, None),
-        (get(), got(Some("12")), Some(got(Some("1")))),
+        (get(), get_result(Some("12")), Some(get_result(Some("1")))),
         (
-            swap(Some("1"), "3"),
-            swapped(false, Some("12")),
-            Some(swapped(false, Some("2"))),
+            compare_and_set(Some("1"), "3"),
+            cas_result(false, Some("12")),
+            Some(cas_result(false, Some("2"))),
         ),
         (
-            swap(Some("12"), "4"),
-            swapped(true, Some("12")),
-            Some(swapped(false, Some("12"))),
+            compare_and_set(Some("12"), "4"),
+            cas_result(true, Some("12")),
+            Some(cas_result(false, Some("12"))),
         ),
-        (get(), got(Some("4")), Some(got(Some("12")))),
+        (get(), get_result(Some("4")), Some(get_result(Some("12")))),
         (delete, CommandResult::Delete, None),
         (
-            swap(None, "5"),
-            swapped(true, None),
-            Some(swapped(false, None)),
+            compare_and_set(None, "5"),
+            cas_result(true, None),
+            Some(cas_result(false, None)),
         ),
     ];
-    let script = |spoiled: Option<usize>| {
+    let script = |corrupted: Option<usize>| {
         let mut script = Script::default();
         for (nth, (command, right, wrong)) in steps.iter().enumerate() {
             let at = nth as u64 * 10;
-            let name = script.invoke(at, 1, command.clone());
-            let wrong = wrong.as_ref().filter(|_| spoiled == Some(nth));
-            script.done(at + 5, name, wrong.unwrap_or(right).clone());
+            let id = script.invoke(at, 1, command.clone());
+            let wrong = wrong.as_ref().filter(|_| corrupted == Some(nth));
+            script.done(at + 5, id, wrong.unwrap_or(right).clone());
         }
         script
     };
@@ -155,14 +156,14 @@ fn batch_is_checked_per_key_and_column_family() {
         change(raw, Some("2")),
         change(lock, None),
     ];
-    let reads = |of_raw, of_lock| {
+    let reads = |raw_value, lock_value| {
         let mut script = Script::default();
         let changes = changes.clone();
         let batch = script.invoke(0, 1, Command::Batch { changes });
         script.done(5, batch, CommandResult::Batch);
-        for (at, cf, value) in [(10, raw, of_raw), (20, lock, of_lock)] {
+        for (at, cf, value) in [(10, raw, raw_value), (20, lock, lock_value)] {
             let read = script.invoke(at, 1, Command::Get { cf, key: b("k") });
-            script.done(at + 5, read, got(value));
+            script.done(at + 5, read, get_result(value));
         }
         assert_eq!(script.converted().operations.len(), 4);
         script.is_linearizable()
@@ -177,10 +178,10 @@ fn scans_and_failed_operations_are_omitted() {
     let failed = script.invoke(0, 1, put("1"));
     let term = Term::new(7);
     let (at, error) = (VirtualTime::new(1), ReplyError::StaleCommand { term });
-    script.give_up(0, failed);
-    script.settle(1, failed, OperationState::Failed { at, error });
+    script.time_out(0, failed);
+    script.finish(1, failed, OperationState::Failed { at, error });
     let never = script.invoke(2, 1, put("2"));
-    script.settle(3, never, OperationState::NeverSent { at });
+    script.finish(3, never, OperationState::NeverSent { at });
     let scan = Command::scan(Bytes::new(), Bytes::new(), 1);
     let scan = script.invoke(4, 1, scan);
     script.done(5, scan, CommandResult::Scan { pairs: Vec::new() });
@@ -193,17 +194,17 @@ fn scans_and_failed_operations_are_omitted() {
 fn unanswered_operation_stays_open() {
     let mut script = Script::default();
     let lost = script.invoke(0, 1, put("1"));
-    script.give_up(10, lost);
+    script.time_out(10, lost);
     for (at, value) in [(20, None), (30, Some("1"))] {
         let read = script.invoke(at, 1, get());
-        script.done(at + 5, read, got(value));
+        script.done(at + 5, read, get_result(value));
     }
     let converted = script.converted();
     assert_eq!(converted.operations[0].returned, None);
     assert_eq!(converted.unknown, 1);
     assert!(script.is_linearizable());
     let read = script.invoke(40, 1, get());
-    script.done(45, read, got(None));
+    script.done(45, read, get_result(None));
     assert!(!script.is_linearizable(), "a write cannot be undone");
 }
 
@@ -211,15 +212,15 @@ fn unanswered_operation_stays_open() {
 fn late_reply_returns_at_arrival_time() {
     let mut script = Script::default();
     let late = script.invoke(0, 1, put("1"));
-    script.give_up(10, late);
+    script.time_out(10, late);
     let read = script.invoke(20, 1, get());
-    script.done(25, read, got(None));
+    script.done(25, read, get_result(None));
     script.done(30, late, CommandResult::Put);
     assert_eq!(script.converted().operations[0].returned, Some(30));
     assert!(script.is_linearizable());
     let read = script.invoke(40, 1, get());
-    script.done(45, read, got(None));
-    assert!(!script.is_linearizable(), "it was done at 30");
+    script.done(45, read, get_result(None));
+    assert!(!script.is_linearizable(), "the put returned at 30");
 }
 
 #[test]
@@ -227,17 +228,20 @@ fn concurrent_operations_use_separate_clients() {
     let mut script = Script::default();
     let first = script.invoke(0, 1, put("1"));
     let second = script.invoke(5, 1, get());
-    script.done(10, second, got(None));
+    script.done(10, second, get_result(None));
     // The second operation returns and the third one starts at the same time. Their order is
     // unknown, so they count as concurrent.
     let third = script.invoke(10, 1, get());
-    script.done(15, third, got(Some("1")));
+    script.done(15, third, get_result(Some("1")));
     script.done(20, first, CommandResult::Put);
     let fourth = script.invoke(30, 1, get());
-    script.done(40, fourth, got(Some("1")));
+    script.done(40, fourth, get_result(Some("1")));
     let clients = |script: &Script| {
         let operations = script.converted().operations;
-        operations.iter().map(|one| one.client).collect::<Vec<_>>()
+        operations
+            .iter()
+            .map(|operation| operation.client)
+            .collect::<Vec<_>>()
     };
     assert_eq!(clients(&script), [1, 2, 3, 1]);
     assert!(script.is_linearizable());
@@ -246,8 +250,8 @@ fn concurrent_operations_use_separate_clients() {
 #[test]
 fn incomplete_or_inconsistent_history_is_rejected() {
     let mut script = Script::default();
-    let name = script.invoke(0, 1, put("1"));
-    script.done(1, name, CommandResult::Put);
+    let id = script.invoke(0, 1, put("1"));
+    script.done(1, id, CommandResult::Put);
     let whole = script.history.clone();
     let mut gap = whole.clone();
     gap.skipped = 1;
@@ -256,12 +260,12 @@ fn incomplete_or_inconsistent_history_is_rejected() {
     headless.events.remove(0);
     assert!(matches!(
         headless.convert(),
-        Err(InvalidHistory::Stray { .. })
+        Err(InvalidHistory::NeverInvoked { .. })
     ));
     let mut doubled = whole.clone();
     doubled.extend(whole);
     assert!(matches!(
         doubled.convert(),
-        Err(InvalidHistory::Twice { .. })
+        Err(InvalidHistory::InvokedTwice { .. })
     ));
 }

@@ -2,16 +2,16 @@
 
 use super::*;
 
-fn led_by_1(preset: Preset) -> Network {
-    let starts = (1..=3).map(|id| (config_as(preset, id, 3), Restored::default()));
-    let mut network = Network::of(starts.collect());
+fn network_led_by_1(preset: Preset) -> Network {
+    let starts = (1..=3).map(|id| (preset_config(preset, id, 3), Restored::default()));
+    let mut network = Network::from_starts(starts.collect());
     network.campaign(1);
     network
 }
 
 #[test]
 fn removed_leader_steps_down_with_etcd_preset() {
-    let mut network = led_by_1(Preset::Etcd);
+    let mut network = network_led_by_1(Preset::Etcd);
     network.change(1, &remove(1));
     let removed = network.node(1);
     assert_eq!((removed.role(), removed.leader()), (Role::Follower, None));
@@ -21,7 +21,7 @@ fn removed_leader_steps_down_with_etcd_preset() {
 
 #[test]
 fn followers_apply_removal_before_leader_steps_down() {
-    let mut network = led_by_1(Preset::Etcd);
+    let mut network = network_led_by_1(Preset::Etcd);
     network.change(1, &remove(1));
     for id in [2, 3] {
         assert_eq!(network.node(id).voters(), peers(&[2, 3]), "peer {id}");
@@ -30,23 +30,23 @@ fn followers_apply_removal_before_leader_steps_down() {
 
 #[test]
 fn removed_leader_keeps_role_with_tinykv_preset() {
-    let mut network = led_by_1(Preset::TinyKv);
+    let mut network = network_led_by_1(Preset::TinyKv);
     network.change(1, &remove(1));
     assert_eq!(network.node(1).role(), Role::Leader);
     for id in [2, 3] {
         assert_eq!(network.node(id).voters(), peers(&[2, 3]), "peer {id}");
     }
-    let refused = network.node_mut(1).propose("some data".into());
-    assert_eq!(refused, Err(ProposeError::Removed));
+    let result = network.node_mut(1).propose("some data".into());
+    assert_eq!(result, Err(ProposeError::Removed));
 }
 
 #[test]
 fn removed_leader_leaves_joint_before_stepping_down() {
-    let mut network = led_by_1(Preset::Etcd);
+    let mut network = network_led_by_1(Preset::Etcd);
     let leave = change(Transition::JointImplicit, &[Remove(peer(1))]);
     network.change(1, &leave);
     for id in [2, 3] {
-        let left = ConfState::of_voters(peers(&[2, 3]));
+        let left = ConfState::from_voters(peers(&[2, 3]));
         assert_eq!(*network.node(id).conf_state(), left, "peer {id}");
     }
     assert_eq!(network.node(1).role(), Role::Follower);
@@ -59,36 +59,36 @@ fn removed_leader_leaves_joint_before_stepping_down() {
 
 #[test]
 fn group_elects_new_leader_after_self_removal() {
-    let starts = (1..=2).map(|id| (config_as(Preset::Etcd, id, 2), Restored::default()));
-    let mut network = Network::of(starts.collect());
+    let starts = (1..=2).map(|id| (preset_config(Preset::Etcd, id, 2), Restored::default()));
+    let mut network = Network::from_starts(starts.collect());
     network.campaign(1);
     let node = network.node_mut(1);
-    propose(node, &remove(1)).expect("a leader");
+    propose(node, &remove(1)).expect("propose failed");
     // Peer 2 receives the entry. All later messages to it are dropped.
-    network.take_readys(1);
-    let append = network.in_transit.pop_front().expect("an append");
+    network.process_readys(1);
+    let append = network.in_transit.pop_front().expect("no append was sent");
     network.deliver(append);
     network.cut_one_way(1, 2);
     network
         .node_mut(1)
         .propose("lost".into())
-        .expect("a leader");
+        .expect("propose failed");
     network.settle();
     network.heal();
     for _ in 0..10 {
         network.send_heartbeats(1);
-        network.pass(1, 20);
-        network.pass(2, 20);
+        network.tick(1, 20);
+        network.tick(2, 20);
     }
     assert_eq!(network.node(2).role(), Role::Leader);
     assert_eq!(network.node(2).voters(), peers(&[2]));
 }
 
 /// A vote rejection that carries the sender's last committed position.
-fn refusal(at: u64, of: u64) -> MessageBody {
+fn vote_rejection(at: u64, term_num: u64) -> MessageBody {
     MessageBody::RequestVoteResponse {
         granted: false,
-        commit: position(at, of),
+        commit: position(at, term_num),
     }
 }
 
@@ -100,14 +100,14 @@ fn rejection_advances_commit_if_log_matches() {
         (position(2, 2), 0),
         (position(4, 2), 0),
     ] {
-        let mut node = lone(1, 3, crate::harness::restored(&[1, 1, 1]));
+        let mut node = new_node(1, 3, crate::harness::restored(&[1, 1, 1]));
         node.campaign();
         drain(&mut node);
         step(
             &mut node,
             2,
             2,
-            refusal(commit.index.get(), commit.term.get()),
+            vote_rejection(commit.index.get(), commit.term.get()),
         );
         assert_eq!(node.commit(), index(learned), "{commit}");
         assert_eq!(take(&mut node).committed.len() as u64, learned);
@@ -119,7 +119,7 @@ fn vote_messages_carry_committed_position() {
     let restored =
         || crate::harness::restored_with(crate::harness::hard_state(2, 0, 2), &[1, 2, 2]);
     let commit = position(2, 2);
-    let mut node = lone(1, 3, restored());
+    let mut node = new_node(1, 3, restored());
     drain(&mut node);
     node.campaign();
     let body = MessageBody::RequestVote {
@@ -128,30 +128,30 @@ fn vote_messages_carry_committed_position() {
         commit,
     };
     assert_eq!(drain(&mut node)[0], message(1, 2, 3, body));
-    let mut voter = lone(1, 3, restored());
+    let mut voter = new_node(1, 3, restored());
     drain(&mut voter);
-    let asks = crate::harness::request_vote(position(1, 1));
-    step(&mut voter, 2, 3, asks);
-    assert_eq!(drain(&mut voter), [message(1, 2, 3, refusal(2, 2))]);
+    let request = crate::harness::request_vote(position(1, 1));
+    step(&mut voter, 2, 3, request);
+    assert_eq!(drain(&mut voter), [message(1, 2, 3, vote_rejection(2, 2))]);
 }
 
 #[test]
 fn vote_request_advances_voter_commit_index() {
-    let mut voter = lone(1, 3, crate::harness::restored(&[1, 1, 1]));
+    let mut voter = new_node(1, 3, crate::harness::restored(&[1, 1, 1]));
     let body = MessageBody::RequestVote {
         last: position(1, 1),
         transfer: false,
         commit: position(1, 1),
     };
     step(&mut voter, 2, 2, body);
-    assert_eq!(drain(&mut voter), [message(1, 2, 2, refusal(1, 1))]);
+    assert_eq!(drain(&mut voter), [message(1, 2, 2, vote_rejection(1, 1))]);
     assert_eq!(voter.commit(), index(1));
 }
 
 #[test]
 fn candidate_cannot_win_after_seeing_own_removal() {
     for preset in Preset::ALL {
-        let mut config = config_as(preset, 2, 4);
+        let mut config = preset_config(preset, 2, 4);
         config.pre_vote = false;
         let removal = types::raft::Entry {
             kind: EntryKind::ConfChange,
@@ -165,7 +165,7 @@ fn candidate_cannot_win_after_seeing_own_removal() {
         let mut node = start(config, restored);
         node.campaign();
         drain(&mut node);
-        step(&mut node, 1, 2, refusal(1, 1));
+        step(&mut node, 1, 2, vote_rejection(1, 1));
         drain(&mut node);
         assert_eq!(node.voters(), peers(&[1, 3, 4]));
         for voter in [3, 4] {
@@ -177,7 +177,7 @@ fn candidate_cannot_win_after_seeing_own_removal() {
 
 #[test]
 fn demoted_leader_steps_down_with_etcd_preset() {
-    let mut network = led_by_1(Preset::Etcd);
+    let mut network = network_led_by_1(Preset::Etcd);
     network.change(1, &add_learner(1));
     assert_eq!(network.node(1).role(), Role::Follower);
     assert_eq!(network.node(1).conf_state().learners, peers(&[1]));
@@ -187,24 +187,25 @@ fn demoted_leader_steps_down_with_etcd_preset() {
 fn removed_leader_does_not_count_itself() {
     let mut node = start(config(1, 3), Restored::default());
     elect_and_commit(&mut node, &[2, 3]);
-    propose(&mut node, &remove(1)).expect("a leader");
-    node.propose("needs 2 and 3".into()).expect("a leader");
+    propose(&mut node, &remove(1)).expect("propose failed");
+    node.propose("needs 2 and 3".into())
+        .expect("propose failed");
     drain(&mut node);
     step(&mut node, 2, 1, matched(3));
     // Both entries are committed by peers 1 and 2, because the removal is not applied yet.
     assert_eq!(node.commit(), index(3));
     drain(&mut node);
     assert_eq!(node.voters(), peers(&[2, 3]));
-    let why = node.entry_quorum(index(3));
+    let quorum = node.entry_quorum(index(3));
     assert_eq!(
-        (why.incoming.have, why.incoming.lack),
+        (quorum.incoming.have, quorum.incoming.lack),
         (peers(&[2]), peers(&[3]))
     );
 }
 
 #[test]
 fn removed_peer_does_not_disrupt_with_etcd_preset() {
-    let mut network = led_by_1(Preset::Etcd);
+    let mut network = network_led_by_1(Preset::Etcd);
     network.isolate(3);
     network.change(1, &remove(3));
     network.heal();
@@ -227,6 +228,6 @@ fn response_from_removed_peer_is_rejected() {
         Restored::default(),
     );
     elect_and_commit(&mut node, &[2]);
-    let refused = node.step(message(3, 1, 1, matched(1)));
-    assert!(matches!(refused, Err(raft::StepError::UnknownPeer { .. })));
+    let result = node.step(message(3, 1, 1, matched(1)));
+    assert!(matches!(result, Err(raft::StepError::UnknownPeer { .. })));
 }

@@ -22,7 +22,7 @@ use crate::{
     contents::RegionRows,
     data::{self, Data},
     rows::{PeerState, RegionState},
-    rules::Cleared,
+    rules::ClearScope,
     sessions::Sessions,
 };
 
@@ -35,11 +35,11 @@ pub(crate) struct Installing {
     data: Data,
     sessions: Sessions,
     /// The last pair that was written.
-    moved_to: Option<(ColumnFamily, Bytes)>,
+    last_written: Option<(ColumnFamily, Bytes)>,
     /// The number of pairs that were written.
-    moved: u64,
+    written: u64,
     /// Whether the last write has started.
-    is_moved: bool,
+    is_written: bool,
 }
 
 impl Installing {
@@ -53,20 +53,20 @@ impl Installing {
             conf_state,
             data,
             sessions,
-            moved_to: None,
-            moved: 0,
-            is_moved: false,
+            last_written: None,
+            written: 0,
+            is_written: false,
         })
     }
 
     /// Recovers the snapshot of a region in the `Applying` state after a restart. Returns `None` if
     /// its rows are inconsistent.
-    pub(crate) fn of_rows(rows: &RegionRows) -> Option<Self> {
+    pub(crate) fn from_rows(rows: &RegionRows) -> Option<Self> {
         let state = rows.region.as_ref()?;
-        let receiving = Receiving::of_rows(rows.snapshot.clone()?, &rows.chunks)?;
-        let is_this = receiving.last() == rows.apply.as_ref()?.truncated
-            && receiving.head().region == state.region;
-        Self::new(receiving, state.conf_state.clone()).filter(|_| is_this)
+        let receiving = Receiving::from_rows(rows.snapshot.clone()?, &rows.chunks)?;
+        let matches_region = receiving.last() == rows.apply.as_ref()?.truncated
+            && receiving.header().region == state.region;
+        Self::new(receiving, state.conf_state.clone()).filter(|_| matches_region)
     }
 
     pub(crate) fn into_parts(self) -> (Data, Sessions) {
@@ -77,16 +77,16 @@ impl Installing {
     pub(crate) fn state(&self) -> SnapshotState {
         SnapshotState::Applying {
             last: self.last,
-            moved: self.moved,
+            moved: self.written,
             of: self.data.len(),
         }
     }
 
-    fn row(&self, peer: &Peer, state: PeerState) -> RowOp {
+    fn region_state_op(&self, peer: &Peer, state: PeerState) -> RowOp {
         peer.storage.region_state_op(RegionState {
             state,
             region: self.region.clone(),
-            peer: peer.name.id,
+            peer: peer.meta.id,
             conf_state: self.conf_state.clone(),
         })
     }
@@ -114,11 +114,11 @@ impl Peer {
         self.waiting.clear();
         self.fail_pending(snapshot.last.index, ctx);
         self.reject_overwritten(snapshot.last, ctx);
-        let mut ops = self.removal();
+        let mut ops = self.delete_data_ops();
         self.storage.reset(snapshot.last, snapshot.prefix_hash);
         ops.extend(self.storage.reset_ops());
-        ops.push(installing.row(self, PeerState::Applying));
-        self.storage.stage(self.flushed, ops, ctx.cause);
+        ops.push(installing.region_state_op(self, PeerState::Applying));
+        self.storage.stage_barrier(self.flushed, ops, ctx.cause);
         self.is_blocked = true;
         ctx.effects.push(Effect::RegionUpdated {
             before: self.region.clone(),
@@ -139,30 +139,31 @@ impl Peer {
         let Some(mut installing) = self.installing.take() else {
             return false;
         };
-        let is_moving = !installing.is_moved;
-        if is_moving {
+        let has_more = !installing.is_written;
+        if has_more {
             self.stage_batch(&mut installing, ctx);
         }
         self.installing = Some(installing);
-        is_moving
+        has_more
     }
 
     fn stage_batch(&mut self, installing: &mut Installing, ctx: &PeerContext<'_>) {
         let bytes = u64::from(ctx.options.snapshot_chunk_bytes);
-        let after = installing.moved_to.as_ref();
+        let after = installing.last_written.as_ref();
         let mut ops = installing.data.next_batch(after, bytes);
-        installing.moved += ops.rows.len() as u64;
-        installing.is_moved = ops.is_last;
+        installing.written += ops.rows.len() as u64;
+        installing.is_written = ops.is_last;
         let mut applied = self.flushed;
         if ops.is_last {
             let region = installing.region.id;
             applied = installing.last.index;
             ops.rows.extend(installing.sessions.rows(region));
-            ops.rows.push(installing.row(self, PeerState::Normal));
-            ops.rows.push(receive::removal(region));
+            ops.rows
+                .push(installing.region_state_op(self, PeerState::Normal));
+            ops.rows.push(receive::delete_op(region));
         }
-        installing.moved_to = ops.end.or(installing.moved_to.take());
-        self.storage.stage(applied, ops.rows, ctx.cause);
+        installing.last_written = ops.end.or(installing.last_written.take());
+        self.storage.stage_barrier(applied, ops.rows, ctx.cause);
         self.is_blocked = true;
     }
 
@@ -190,16 +191,16 @@ impl Peer {
     /// Returns the operations that delete this peer's data, including a partially installed
     /// snapshot. An uninitialized peer has no range and must delete nothing, because all data
     /// belongs to other regions.
-    pub(crate) fn removal(&self) -> Vec<RowOp> {
+    pub(crate) fn delete_data_ops(&self) -> Vec<RowOp> {
         let Region { start, end, .. } = &self.region;
         let mut ops = match (self.rules.data_to_clear)(self.is_initialized()) {
-            Cleared::Nothing => Vec::new(),
-            Cleared::OwnPairs => self.data.removal(start, end),
-            Cleared::WholeRange => data::clear(ColumnFamily::ALL, start, end),
+            ClearScope::Nothing => Vec::new(),
+            ClearScope::OwnPairs => self.data.delete_ops(start, end),
+            ClearScope::WholeRange => data::clear_range_ops(ColumnFamily::ALL, start, end),
         };
         if let Some(installing) = &self.installing {
             let Region { start, end, .. } = &installing.region;
-            ops.extend(installing.data.removal(start, end));
+            ops.extend(installing.data.delete_ops(start, end));
         }
         ops
     }

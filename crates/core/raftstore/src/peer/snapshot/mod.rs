@@ -16,5 +16,5 @@ mod send;
 pub(super) use self::send::Sending;
 pub(crate) use self::{
     install::Installing,
-    receive::{Receiving, removal},
+    receive::{Receiving, delete_op},
 };

@@ -15,26 +15,26 @@ use super::super::{Effect, Peer, PeerContext};
 use crate::{
     refused::Refused,
     rows::{Content, SnapshotOrigin},
-    snapshot::{Head, Unpacked, Unpacker},
+    snapshot::{Header, Unpacked, Unpacker},
     storage::put,
 };
 
 /// The state of the request for the next chunk.
 #[derive(Debug, Clone, Default, Serialize)]
-struct Asking {
+struct ChunkRequest {
     /// The tick of the last request, or `None` if a request is due immediately.
     since: Option<u64>,
     /// Whether the request has been retried.
-    is_repeated: bool,
+    is_retry: bool,
     /// How many copies of the chunk were lost.
     lost: u32,
 }
 
-impl Asking {
+impl ChunkRequest {
     /// The tick of the next retry: half a minimum election timeout at first, then once per timeout.
     /// Retries also signal to the sender that the receiver is still waiting.
-    fn due(&self, election_ticks: u64) -> u64 {
-        let wait = election_ticks / if self.is_repeated { 1 } else { 2 };
+    fn retry_at(&self, election_ticks: u64) -> u64 {
+        let wait = election_ticks / if self.is_retry { 1 } else { 2 };
         self.since.map_or(0, |since| since + wait.max(1))
     }
 }
@@ -44,63 +44,70 @@ impl Asking {
 pub(crate) struct Receiving {
     origin: SnapshotOrigin,
     last: LogPosition,
-    head: Head,
+    header: Header,
     /// The number of consecutive chunks received.
-    got: u32,
+    received: u32,
     /// The payload received so far. The chunks are also persisted.
     #[serde(skip)]
     payload: Unpacker,
-    asking: Asking,
+    request: ChunkRequest,
     /// Whether the store has been notified of completion, so that it verifies the payload only
     /// once.
-    is_told: bool,
+    is_notified: bool,
 }
 
 impl Receiving {
     /// Starts receiving from a snapshot header. Also returns the inline payload, if there is one.
-    fn new(from: PeerMeta, mut message: Message, mut head: Head) -> Option<(Self, Option<Bytes>)> {
-        let inline = head.take_inline();
+    fn new(
+        from: PeerMeta,
+        mut message: Message,
+        mut header: Header,
+    ) -> Option<(Self, Option<Bytes>)> {
+        let inline = header.take_inline();
         let MessageBody::Snapshot { snapshot } = &mut message.body else {
             return None;
         };
-        snapshot.data = head.encode();
+        snapshot.data = header.encode();
         let receiving = Self {
             last: snapshot.last,
             origin: SnapshotOrigin { from, message },
-            head,
-            got: 0,
+            header,
+            received: 0,
             payload: Unpacker::default(),
-            asking: Asking::default(),
-            is_told: false,
+            request: ChunkRequest::default(),
+            is_notified: false,
         };
         Some((receiving, inline))
     }
 
     /// Restores a partially received snapshot from its rows. Returns `None` if they are
     /// inconsistent.
-    pub(crate) fn of_rows(origin: SnapshotOrigin, chunks: &SortedMap<u32, Bytes>) -> Option<Self> {
-        let head = Head::of_message(&origin.message)?;
-        let (mut receiving, _) = Self::new(origin.from, origin.message, head)?;
+    pub(crate) fn from_rows(
+        origin: SnapshotOrigin,
+        chunks: &SortedMap<u32, Bytes>,
+    ) -> Option<Self> {
+        let header = Header::from_message(&origin.message)?;
+        let (mut receiving, _) = Self::new(origin.from, origin.message, header)?;
         for (nth, bytes) in chunks {
-            if *nth != receiving.got || !receiving.head.is_chunk(*nth, bytes) {
+            if *nth != receiving.received || !receiving.header.is_valid_chunk(*nth, bytes) {
                 return None;
             }
-            receiving.take(bytes);
+            receiving.push_chunk(bytes);
         }
         Some(receiving)
     }
 
-    fn take(&mut self, bytes: &[u8]) {
-        self.payload.take(bytes);
-        self.got += 1;
+    fn push_chunk(&mut self, bytes: &[u8]) {
+        self.payload.feed(bytes);
+        self.received += 1;
     }
 
     pub(crate) const fn last(&self) -> LogPosition {
         self.last
     }
 
-    pub(crate) const fn head(&self) -> &Head {
-        &self.head
+    pub(crate) const fn header(&self) -> &Header {
+        &self.header
     }
 
     /// The message that carried the header, and its sender.
@@ -109,25 +116,25 @@ impl Receiving {
     }
 
     pub(crate) fn is_complete(&self) -> bool {
-        self.got == self.head.chunks()
+        self.received == self.header.chunks()
     }
 
     /// Whether all chunks have arrived and the payload is valid.
     pub(crate) fn is_valid(&self) -> bool {
-        self.is_complete() && self.payload.is_valid(&self.head)
+        self.is_complete() && self.payload.is_valid(&self.header)
     }
 
     /// Returns the payload, or `None` if it is incomplete or corrupt.
     pub(super) fn into_payload(self) -> Option<Unpacked> {
-        let is_whole = self.is_valid();
-        self.payload.finish().filter(|_| is_whole)
+        let is_valid = self.is_valid();
+        self.payload.finish().filter(|_| is_valid)
     }
 
     /// Whether an offer describes the same payload and chunking, regardless of its sender.
-    fn is_same(&self, last: LogPosition, head: &Head) -> bool {
-        let mut bare = head.clone();
-        bare.take_inline();
-        self.last == last && self.head == bare
+    fn is_same(&self, last: LogPosition, header: &Header) -> bool {
+        let mut stripped = header.clone();
+        stripped.take_inline();
+        self.last == last && self.header == stripped
     }
 
     /// Whether the snapshot in `message` replaces this one. It does if the message has a later
@@ -141,25 +148,28 @@ impl Receiving {
     pub(crate) fn state(&self) -> SnapshotState {
         SnapshotState::Receiving {
             last: self.last,
-            got: self.got,
-            of: self.head.chunks(),
+            got: self.received,
+            of: self.header.chunks(),
         }
     }
 
     /// The number of ticks until the next request.
     fn ticks_to_deadline(&self, ticks: u64, election_ticks: u64) -> u64 {
-        self.asking.due(election_ticks).saturating_sub(ticks).max(1)
+        self.request
+            .retry_at(election_ticks)
+            .saturating_sub(ticks)
+            .max(1)
     }
 }
 
 impl Peer {
     /// Starts fetching an offered snapshot.
-    pub(crate) fn begin_transfer(&mut self, from: PeerMeta, message: Message, head: Head) {
-        let Some((mut new, inline)) = Receiving::new(from, message, head) else {
+    pub(crate) fn begin_transfer(&mut self, from: PeerMeta, message: Message, header: Header) {
+        let Some((mut new, inline)) = Receiving::new(from, message, header) else {
             return;
         };
         if let Some(old) = &mut self.receiving {
-            if old.is_same(new.last, &new.head) {
+            if old.is_same(new.last, &new.header) {
                 // The same snapshot was offered again, possibly in a later term. The received
                 // chunks remain valid.
                 if new.origin.message.term >= old.origin.message.term {
@@ -175,7 +185,7 @@ impl Peer {
         }
         self.drop_transfer();
         if let Some(inline) = &inline {
-            new.take(inline);
+            new.push_chunk(inline);
         }
         self.receiving = Some(Box::new(new));
         let rows = self.origin_row();
@@ -198,7 +208,7 @@ impl Peer {
     /// Discards the received chunks, both in memory and on disk.
     pub(crate) fn drop_transfer(&mut self) {
         if self.receiving.take().is_some() {
-            self.storage.add_rows(vec![removal(self.region.id)]);
+            self.storage.add_rows(vec![delete_op(self.region.id)]);
         }
     }
 
@@ -217,23 +227,23 @@ impl Peer {
             TransferMessage::Sent { nth, lost } => {
                 // `Sent` arrives after the chunk copy that it refers to. If the chunk is still
                 // missing, that copy was lost.
-                if (*nth, *lost) == (receiving.got, receiving.asking.lost) {
-                    receiving.asking = Asking {
+                if (*nth, *lost) == (receiving.received, receiving.request.lost) {
+                    receiving.request = ChunkRequest {
                         lost: lost + 1,
-                        ..Asking::default()
+                        ..ChunkRequest::default()
                     };
                 }
             }
             TransferMessage::Gone => self.drop_transfer(),
             TransferMessage::Chunk { nth, bytes, crc } => {
-                if *nth != receiving.got || receiving.is_complete() {
+                if *nth != receiving.received || receiving.is_complete() {
                     return Ok(());
                 }
-                if !receiving.head.is_chunk(*nth, bytes) || crc32fast::hash(bytes) != *crc {
+                if !receiving.header.is_valid_chunk(*nth, bytes) || crc32fast::hash(bytes) != *crc {
                     return Err(Refused::BadChunk);
                 }
-                receiving.take(bytes);
-                receiving.asking = Asking::default();
+                receiving.push_chunk(bytes);
+                receiving.request = ChunkRequest::default();
                 let row = chunk_row(self.region.id, *nth, bytes.clone());
                 self.storage.add_rows(vec![row]);
             }
@@ -242,7 +252,7 @@ impl Peer {
     }
 
     /// Requests the next chunk once the previous one is being written, and retries on timeout.
-    pub(in crate::peer) fn fetch(&mut self, ctx: &mut PeerContext<'_>) {
+    pub(in crate::peer) fn fetch_next_chunk(&mut self, ctx: &mut PeerContext<'_>) {
         let Some(receiving) = &mut self.receiving else {
             return;
         };
@@ -251,22 +261,22 @@ impl Peer {
             return;
         }
         if receiving.is_complete() {
-            if !std::mem::replace(&mut receiving.is_told, true) {
-                ctx.effects.push(Effect::Arrived);
+            if !std::mem::replace(&mut receiving.is_notified, true) {
+                ctx.effects.push(Effect::SnapshotReceived);
             }
             return;
         }
         if self.storage.has_rows() {
             return;
         }
-        let (nth, asking) = (receiving.got, &mut receiving.asking);
-        if ctx.ticks < asking.due(u64::from(ctx.options.election_ticks)) {
+        let (nth, request) = (receiving.received, &mut receiving.request);
+        if ctx.ticks < request.retry_at(u64::from(ctx.options.election_ticks)) {
             return;
         }
-        asking.is_repeated = asking.since.replace(ctx.ticks).is_some();
+        request.is_retry = request.since.replace(ctx.ticks).is_some();
         let message = TransferMessage::Want {
             nth,
-            lost: asking.lost,
+            lost: request.lost,
         };
         let (to, last) = (receiving.origin.from, receiving.last);
         self.send_transfer_message(to, last, message, ctx);
@@ -300,7 +310,7 @@ fn chunk_row(region: RegionId, nth: u32, bytes: Bytes) -> RowOp {
 }
 
 /// Returns the operation that deletes a region's snapshot rows.
-pub(crate) fn removal(region: RegionId) -> RowOp {
+pub(crate) fn delete_op(region: RegionId) -> RowOp {
     let key = |region| RowKey::Snapshot { region, part: 0 };
     RowOp::DeleteRange {
         from: key(region),

@@ -13,23 +13,23 @@ use types::{
 
 use super::super::{Peer, PeerContext};
 use crate::{
-    rules::Carrier,
+    rules::CopyReason,
     sessions::Sessions,
-    snapshot::{Chunk, Chunks, Head, Packer},
+    snapshot::{Chunk, Chunks, Header, Packer},
 };
 
 /// The approximate maximum number of bytes encoded per step. Encoding blocks the whole store.
-const STEP_BYTES_MAX: u64 = 128 << 10;
+const MAX_STEP_BYTES: u64 = 128 << 10;
 /// The maximum size of one step, in chunks.
-const STEP_CHUNKS_MAX: u64 = 4;
+const MAX_STEP_CHUNKS: u64 = 4;
 /// The pause between steps, in microseconds, which lets the store do other work.
-const PAUSE_US: u64 = 1_000;
+const STEP_PAUSE_US: u64 = 1_000;
 /// How long to wait before resending an unanswered offer, in minimum election timeouts. The
 /// receiver responds immediately, so its clock rate does not matter.
 const OFFER_TIMEOUT: u64 = 2;
 /// How long a running transfer may go without a request before it fails, in minimum election
 /// timeouts. The receiver sends one request per timeout on its own clock, which may be the slowest.
-const TRANSFER_TIMEOUT: u64 = 2 * ClockRate::DRIFT_MAX;
+const TRANSFER_TIMEOUT: u64 = 2 * ClockRate::MAX_DRIFT;
 /// How long a leader retains a snapshot, or the entries after it, for an unresponsive follower, in
 /// minimum election timeouts. A follower that returns in time resumes where it left off. A running
 /// transfer retains its snapshot until the transfer times out.
@@ -37,17 +37,17 @@ const RETENTION_TIMEOUT: u64 = 4;
 
 /// A cached snapshot that followers can fetch.
 #[derive(Debug, Clone, Serialize)]
-struct Kept {
-    /// The snapshot for Raft's message. Its data is the encoded `head`, which describes the
+struct CachedSnapshot {
+    /// The snapshot for Raft's message. Its data is the encoded `header`, which describes the
     /// payload.
     snapshot: Snapshot,
-    head: Head,
+    header: Header,
     epoch: RegionEpoch,
     /// Excluded from the state hash, because the header contains its checksum.
     #[serde(skip)]
     payload: Chunks,
     /// The tick at which the snapshot was generated or a chunk was last requested.
-    used: u64,
+    last_used: u64,
     /// The latest chunk sent to each receiver.
     sent: SortedMap<PeerId, SentCopy>,
 }
@@ -61,11 +61,11 @@ struct SentCopy {
     repeated: u32,
 }
 
-impl Kept {
+impl CachedSnapshot {
     /// Whether the snapshot was generated or fetched from recently. An offer alone does not count,
     /// because compaction must not wait for followers that reject the snapshot.
     fn is_in_use(&self, ctx: &PeerContext<'_>) -> bool {
-        !has_timed_out(self.used, RETENTION_TIMEOUT, ctx)
+        !has_timed_out(self.last_used, RETENTION_TIMEOUT, ctx)
     }
 
     /// Returns the response to a chunk request, or `None` if no response is needed.
@@ -73,7 +73,7 @@ impl Kept {
     /// A chunk is resent only if the receiver reports it lost. On a slow link, the receiver may
     /// retry many times while the chunk is in flight, and extra copies would saturate the link. For
     /// the same reason, only retries 1, 2, 4, 8 and so on get the short `Sent` response.
-    fn answer(&mut self, to: PeerId, copy: (u32, u32)) -> Option<TransferMessage> {
+    fn respond(&mut self, to: PeerId, copy: (u32, u32)) -> Option<TransferMessage> {
         let (nth, lost) = copy;
         if let Some(sent) = self.sent.get_mut(&to).filter(|sent| sent.copy == copy) {
             sent.repeated += 1;
@@ -88,7 +88,7 @@ impl Kept {
 
 /// A snapshot that is being generated.
 #[derive(Debug, Clone, Serialize)]
-struct Making {
+struct Generation {
     last: LogPosition,
     prefix_hash: u64,
     conf_state: ConfState,
@@ -100,15 +100,15 @@ struct Making {
     packer: Packer,
 }
 
-impl Making {
+impl Generation {
     /// Runs the next generation step if it is due. Returns the payload once it is complete.
     fn step(&mut self, ctx: &PeerContext<'_>) -> Option<Chunks> {
         if ctx.now < self.due {
             return None;
         }
-        self.due = ctx.now.plus(PAUSE_US);
-        let chunks = STEP_CHUNKS_MAX * u64::from(ctx.options.snapshot_chunk_bytes);
-        self.packer.step(STEP_BYTES_MAX.min(chunks))
+        self.due = ctx.now.plus(STEP_PAUSE_US);
+        let chunks = MAX_STEP_CHUNKS * u64::from(ctx.options.snapshot_chunk_bytes);
+        self.packer.step(MAX_STEP_BYTES.min(chunks))
     }
 }
 
@@ -117,7 +117,7 @@ impl Making {
 struct Transfer {
     last: LogIndex,
     /// The tick of the offer, or of the last request for a chunk.
-    heard: u64,
+    last_contact: u64,
     /// Whether the follower has requested a chunk of this snapshot.
     is_running: bool,
 }
@@ -127,11 +127,11 @@ struct Transfer {
 pub(in crate::peer) struct Sending {
     /// Followers that need a snapshot.
     wanted: Vec<PeerId>,
-    making: Option<Box<Making>>,
+    generation: Option<Box<Generation>>,
     /// Cached snapshots, keyed by last index.
-    kept: SortedMap<LogIndex, Kept>,
+    cached: SortedMap<LogIndex, CachedSnapshot>,
     /// Followers that were offered a snapshot and have not installed it yet.
-    open: SortedMap<PeerId, Transfer>,
+    transfers: SortedMap<PeerId, Transfer>,
     /// Followers that installed a snapshot and lack the entries after it, with the tick of their
     /// last message.
     catching_up: SortedMap<PeerId, u64>,
@@ -140,21 +140,21 @@ pub(in crate::peer) struct Sending {
 impl Sending {
     /// When the next snapshot generation step is due.
     pub(in crate::peer) fn next_generation_step(&self) -> Option<StoreTime> {
-        self.making.as_ref().map(|making| making.due)
+        self.generation.as_ref().map(|generation| generation.due)
     }
 
     /// Whether no follower needs a snapshot and none is cached.
     pub(in crate::peer) fn is_idle(&self) -> bool {
         self.wanted.is_empty()
-            && self.kept.is_empty()
-            && self.open.is_empty()
+            && self.cached.is_empty()
+            && self.transfers.is_empty()
             && self.catching_up.is_empty()
     }
 
     /// Records a message from a follower.
     pub(in crate::peer) fn record_contact(&mut self, from: PeerId, ticks: u64) {
-        if let Some(heard) = self.catching_up.get_mut(&from) {
-            *heard = ticks;
+        if let Some(last_contact) = self.catching_up.get_mut(&from) {
+            *last_contact = ticks;
         }
     }
 
@@ -163,13 +163,13 @@ impl Sending {
         if !self.wanted.is_empty() {
             return SnapshotState::Generating;
         }
-        let Some((index, kept)) = self.kept.last_key_value() else {
+        let Some((index, cached)) = self.cached.last_key_value() else {
             return SnapshotState::Idle;
         };
-        let receivers = self.open.values().filter(|open| open.last == *index);
+        let receivers = self.transfers.values().filter(|it| it.last == *index);
         SnapshotState::Sending {
-            last: kept.snapshot.last,
-            chunks: kept.head.chunks(),
+            last: cached.snapshot.last,
+            chunks: cached.header.chunks(),
             receivers: u32::try_from(receivers.count()).unwrap_or(u32::MAX),
         }
     }
@@ -177,7 +177,10 @@ impl Sending {
 
 impl Peer {
     /// Records the followers that need a snapshot.
-    pub(in crate::peer) fn want_snapshots(&mut self, followers: impl Iterator<Item = PeerId>) {
+    pub(in crate::peer) fn queue_snapshot_requests(
+        &mut self,
+        followers: impl Iterator<Item = PeerId>,
+    ) {
         for to in followers {
             if !self.sending.wanted.contains(&to) {
                 self.sending.wanted.push(to);
@@ -189,54 +192,54 @@ impl Peer {
     /// Otherwise generates one incrementally, from the state at the time generation started.
     pub(in crate::peer) fn provide_snapshots(&mut self, ctx: &PeerContext<'_>) {
         let raft = &self.raft;
-        let waits = |to: PeerId| {
+        let is_waiting = |to: PeerId| {
             let mut followers = raft.progress();
             followers.any(|follower| follower.id() == to && follower.lacks_snapshot())
         };
-        self.sending.wanted.retain(|to| waits(*to));
+        self.sending.wanted.retain(|to| is_waiting(*to));
         if self.sending.wanted.is_empty() {
-            self.sending.making = None;
+            self.sending.generation = None;
             return;
         }
-        let needed = self.snapshot_needed();
+        let needed = self.min_snapshot_index();
         let last = self
             .find_snapshot(needed, ctx)
             .or_else(|| self.generate_snapshot(needed, ctx));
-        if last.is_none() && self.sending.making.is_some() {
+        if last.is_none() && self.sending.generation.is_some() {
             return;
         }
-        let kept = last.and_then(|last| self.sending.kept.get(&last));
+        let cached = last.and_then(|last| self.sending.cached.get(&last));
         for to in std::mem::take(&mut self.sending.wanted) {
-            let Some(kept) = kept else {
+            let Some(cached) = cached else {
                 self.raft.report_snapshot(to, false);
                 continue;
             };
-            if self.raft.send_snapshot(to, kept.snapshot.clone()).is_ok() {
+            if self.raft.send_snapshot(to, cached.snapshot.clone()).is_ok() {
                 let transfer = Transfer {
-                    last: kept.snapshot.last.index,
-                    heard: ctx.ticks,
+                    last: cached.snapshot.last.index,
+                    last_contact: ctx.ticks,
                     // A repeated offer does not trigger a new request.
-                    is_running: kept.sent.contains_key(&to),
+                    is_running: cached.sent.contains_key(&to),
                 };
-                self.sending.open.insert(to, transfer);
+                self.sending.transfers.insert(to, transfer);
             }
         }
     }
 
     /// The minimum last index that a snapshot needs in order to serve every waiting follower.
-    fn snapshot_needed(&self) -> LogIndex {
-        let waits = |follower: &&Progress| self.sending.wanted.contains(&follower.id());
-        let waiting = self.raft.progress().filter(waits);
+    fn min_snapshot_index(&self) -> LogIndex {
+        let is_waiting = |follower: &&Progress| self.sending.wanted.contains(&follower.id());
+        let waiting = self.raft.progress().filter(is_waiting);
         waiting.map(Progress::next).max().unwrap_or_default()
     }
 
     /// Returns the last index of the newest cached snapshot if it is still valid. Any region change
     /// invalidates it: after a split, its range may overlap another region on the receiver's store.
     fn find_snapshot(&self, needed: LogIndex, ctx: &PeerContext<'_>) -> Option<LogIndex> {
-        let (last, kept) = self.sending.kept.last_key_value()?;
-        let is_current = kept.is_in_use(ctx)
-            && kept.epoch == self.region.epoch
-            && kept.snapshot.conf_state == *self.raft.conf_state()
+        let (last, cached) = self.sending.cached.last_key_value()?;
+        let is_current = cached.is_in_use(ctx)
+            && cached.epoch == self.region.epoch
+            && cached.snapshot.conf_state == *self.raft.conf_state()
             && *last >= self.raft.log().truncated().index.max(needed);
         is_current.then_some(*last)
     }
@@ -244,53 +247,54 @@ impl Peer {
     /// Advances snapshot generation. Returns the snapshot's last index once it is complete.
     fn generate_snapshot(&mut self, needed: LogIndex, ctx: &PeerContext<'_>) -> Option<LogIndex> {
         let epoch = self.region.epoch;
-        let begun = self.sending.making.take();
-        let is_of_use =
-            |making: &Making| making.region.epoch == epoch && making.last.index >= needed;
-        let begun = begun.filter(|making| is_of_use(making));
-        let mut making = begun.or_else(|| self.begin_snapshot(ctx))?;
-        let Some(payload) = making.step(ctx) else {
-            self.sending.making = Some(making);
+        let ongoing = self.sending.generation.take();
+        let is_usable = |generation: &Generation| {
+            generation.region.epoch == epoch && generation.last.index >= needed
+        };
+        let ongoing = ongoing.filter(|generation| is_usable(generation));
+        let mut generation = ongoing.or_else(|| self.begin_snapshot(ctx))?;
+        let Some(payload) = generation.step(ctx) else {
+            self.sending.generation = Some(generation);
             return None;
         };
-        let (last, epoch) = (making.last, making.region.epoch);
-        let head = Head::of(making.region, &payload);
+        let (last, epoch) = (generation.last, generation.region.epoch);
+        let header = Header::new(generation.region, &payload);
         let snapshot = Snapshot {
             last,
-            conf_state: making.conf_state,
-            prefix_hash: making.prefix_hash,
-            data: head.encode(),
+            conf_state: generation.conf_state,
+            prefix_hash: generation.prefix_hash,
+            data: header.encode(),
         };
-        let kept = Kept {
+        let cached = CachedSnapshot {
             snapshot,
-            head,
+            header,
             epoch,
             payload,
-            used: ctx.ticks,
+            last_used: ctx.ticks,
             sent: SortedMap::new(),
         };
-        self.sending.kept.insert(last.index, kept);
+        self.sending.cached.insert(last.index, cached);
         Some(last.index)
     }
 
-    fn begin_snapshot(&self, ctx: &PeerContext<'_>) -> Option<Box<Making>> {
+    fn begin_snapshot(&self, ctx: &PeerContext<'_>) -> Option<Box<Generation>> {
         let log = self.raft.log();
         let index = self.applied;
         let term = log.term(index)?;
         let chunk_bytes = ctx.options.snapshot_chunk_bytes;
         let none = Sessions::default();
-        let sessions = if (self.rules.carries_sessions)(Carrier::Snapshot) {
+        let sessions = if (self.rules.copies_sessions)(CopyReason::Snapshot) {
             &self.sessions
         } else {
             &none
         };
-        Some(Box::new(Making {
+        Some(Box::new(Generation {
             last: LogPosition { index, term },
             prefix_hash: log.prefix_hash(index)?,
             conf_state: self.raft.conf_state().clone(),
             region: self.region.clone(),
             due: ctx.now,
-            packer: Packer::of(&self.region, &self.data, sessions, chunk_bytes),
+            packer: Packer::new(&self.region, &self.data, sessions, chunk_bytes),
         }))
     }
 
@@ -304,27 +308,28 @@ impl Peer {
         ctx: &mut PeerContext<'_>,
     ) {
         self.drop_outdated(to.id, last, copy);
-        let has_chunk =
-            |kept: &&mut Kept| kept.snapshot.last == last && copy.0 < kept.head.chunks();
-        let kept = self.sending.kept.get_mut(&last.index).filter(has_chunk);
-        let transfer = self.sending.open.get_mut(&to.id);
+        let has_chunk = |cached: &&mut CachedSnapshot| {
+            cached.snapshot.last == last && copy.0 < cached.header.chunks()
+        };
+        let cached = self.sending.cached.get_mut(&last.index).filter(has_chunk);
+        let transfer = self.sending.transfers.get_mut(&to.id);
         let transfer = transfer.filter(|transfer| transfer.last == last.index);
-        let answer = if let Some(kept) = kept {
-            kept.used = ctx.ticks;
+        let response = if let Some(cached) = cached {
+            cached.last_used = ctx.ticks;
             if let Some(transfer) = transfer {
-                transfer.heard = ctx.ticks;
+                transfer.last_contact = ctx.ticks;
                 transfer.is_running = true;
             }
-            kept.answer(to.id, copy)
+            cached.respond(to.id, copy)
         } else {
             if transfer.is_some() {
-                self.sending.open.remove(&to.id);
+                self.sending.transfers.remove(&to.id);
                 self.raft.report_snapshot(to.id, false);
             }
             Some(TransferMessage::Gone)
         };
-        if let Some(answer) = answer {
-            self.send_transfer_message(to, last, answer, ctx);
+        if let Some(response) = response {
+            self.send_transfer_message(to, last, response, ctx);
         }
     }
 
@@ -332,45 +337,53 @@ impl Peer {
     /// and the receiver gets a newer snapshot, so it needs fewer entries afterwards. This helps
     /// when many regions queue for a slow link.
     fn drop_outdated(&mut self, to: PeerId, last: LogPosition, (nth, lost): (u32, u32)) {
-        let Sending { kept, open, .. } = &mut self.sending;
-        let fetches = |transfer: &Transfer| transfer.last == last.index;
-        let is_only = open.get(&to).is_some_and(fetches)
-            && open.values().filter(|transfer| fetches(transfer)).count() == 1;
+        let Sending {
+            cached, transfers, ..
+        } = &mut self.sending;
+        let is_fetching = |transfer: &Transfer| transfer.last == last.index;
+        let is_only = transfers.get(&to).is_some_and(is_fetching)
+            && transfers
+                .values()
+                .filter(|transfer| is_fetching(transfer))
+                .count()
+                == 1;
         if nth == 0 && lost > 0 && is_only && last.index < self.applied {
-            kept.remove(&last.index);
+            cached.remove(&last.index);
         }
     }
 
     /// Closes completed and timed-out transfers, and drops snapshots that are no longer needed.
-    pub(in crate::peer) fn watch_snapshots(&mut self, ctx: &PeerContext<'_>) {
+    pub(in crate::peer) fn check_snapshot_transfers(&mut self, ctx: &PeerContext<'_>) {
         if self.raft.role() == Role::Leader {
             self.close_transfers(ctx);
             self.prune_catching_up(ctx);
         } else {
-            self.sending.open.clear();
+            self.sending.transfers.clear();
             self.sending.wanted.clear();
             self.sending.catching_up.clear();
         }
         let truncated = self.raft.log().truncated().index;
-        let Sending { kept, open, .. } = &mut self.sending;
-        kept.retain(|last, kept| {
-            let is_open = open.values().any(|transfer| transfer.last == *last);
-            *last >= truncated && (is_open || kept.is_in_use(ctx))
+        let Sending {
+            cached, transfers, ..
+        } = &mut self.sending;
+        cached.retain(|last, cached| {
+            let is_open = transfers.values().any(|transfer| transfer.last == *last);
+            *last >= truncated && (is_open || cached.is_in_use(ctx))
         });
     }
 
     fn close_transfers(&mut self, ctx: &PeerContext<'_>) {
         let (mut lost, mut arrived) = (Vec::new(), Vec::new());
         let Sending {
-            kept,
-            open,
+            cached,
+            transfers,
             catching_up,
             ..
         } = &mut self.sending;
         let raft = &self.raft;
-        open.retain(|to, transfer| {
+        transfers.retain(|to, transfer| {
             let follower = raft.progress().find(|follower| follower.id() == *to);
-            let is_open = follower.is_some_and(waits_for_arrival);
+            let is_open = follower.is_some_and(is_awaiting_snapshot);
             if !is_open {
                 // The snapshot has arrived, so the follower sends no more requests.
                 arrived.push(transfer.last);
@@ -382,15 +395,15 @@ impl Peer {
             } else {
                 OFFER_TIMEOUT
             };
-            let is_lost = has_timed_out(transfer.heard, timeouts, ctx);
+            let is_lost = has_timed_out(transfer.last_contact, timeouts, ctx);
             if is_lost {
                 lost.push(*to);
             }
             !is_lost
         });
         for last in arrived {
-            if open.values().all(|transfer| transfer.last != last) {
-                kept.remove(&last);
+            if transfers.values().all(|transfer| transfer.last != last) {
+                cached.remove(&last);
             }
         }
         for to in lost {
@@ -402,11 +415,11 @@ impl Peer {
     fn prune_catching_up(&mut self, ctx: &PeerContext<'_>) {
         let log = self.raft.log();
         let sent_from_log = log.truncated().index..log.last_index();
-        self.sending.catching_up.retain(|id, heard| {
+        self.sending.catching_up.retain(|id, last_contact| {
             let mut followers = self.raft.progress();
             let follower = followers.find(|follower| follower.id() == *id);
-            let lacks = |follower: &Progress| sent_from_log.contains(&follower.matched());
-            !has_timed_out(*heard, RETENTION_TIMEOUT, ctx) && follower.is_some_and(lacks)
+            let is_behind = |follower: &Progress| sent_from_log.contains(&follower.matched());
+            !has_timed_out(*last_contact, RETENTION_TIMEOUT, ctx) && follower.is_some_and(is_behind)
         });
     }
 
@@ -414,15 +427,15 @@ impl Peer {
     /// entries after the snapshot that it is fetching or has just installed.
     pub(in crate::peer) fn log_needed_after(&self) -> Option<LogIndex> {
         let Sending {
-            kept,
-            making,
+            cached,
+            generation,
             catching_up,
             ..
         } = &self.sending;
         let catches_up = |follower: &&Progress| catching_up.contains_key(&follower.id());
         let matched = self.raft.progress().filter(catches_up);
-        let making = making.iter().map(|making| making.last.index);
-        let ends = kept.keys().copied().chain(making);
+        let generation = generation.iter().map(|generation| generation.last.index);
+        let ends = cached.keys().copied().chain(generation);
         ends.chain(matched.map(Progress::matched)).min()
     }
 }
@@ -432,6 +445,6 @@ fn has_timed_out(since: u64, timeouts: u64, ctx: &PeerContext<'_>) -> bool {
     ctx.ticks.saturating_sub(since) >= timeouts * u64::from(ctx.options.election_ticks)
 }
 
-fn waits_for_arrival(follower: &Progress) -> bool {
+fn is_awaiting_snapshot(follower: &Progress) -> bool {
     matches!(follower.state(), ProgressState::Snapshot { last: Some(_) })
 }

@@ -3,9 +3,9 @@
 use anyhow::{Result, bail, ensure};
 use app_logic::state::PageNotice;
 use types::{
-    action::{Acted, Action},
+    action::{Action, ActionOutcome},
     admin::{ADMIN_TIMEOUT_MS, AdminError, AdminState},
-    frame::{Frame, Life, OperationState, RegionFrame},
+    frame::{Frame, OperationState, ProcessStatus, RegionFrame},
     id::{PeerId, RegionId, StoreId},
     raft::Role,
     store::{Command, Region},
@@ -51,7 +51,7 @@ impl Goal {
 }
 
 /// Checks that no request stays pending.
-pub(super) fn requests_end(session: &mut Session) -> Result<()> {
+pub(super) fn check_no_pending_requests(session: &mut Session) -> Result<()> {
     let has_ended = poll(session, ADMIN_TIMEOUT_MS + POLL_INTERVAL_MS, |session| {
         let mut requests = session.frame().admin.iter();
         requests.all(|request| request.state != AdminState::Pending)
@@ -65,13 +65,13 @@ pub(super) fn requests_end(session: &mut Session) -> Result<()> {
 }
 
 /// Checks that each request to a healthy cluster reaches its goal or is rejected with a notice.
-pub(super) fn requests_complete(session: &mut Session, mut goals: Vec<Goal>) -> Result<()> {
+pub(super) fn check_requests_complete(session: &mut Session, mut goals: Vec<Goal>) -> Result<()> {
     let is_explained = poll(session, RECOVERY_TIMEOUT_MS, |session| {
         goals.retain(|goal| !goal.is_met(session.frame()));
         goals.len() <= session.notices.len()
     })?;
     ensure!(is_explained, "a request was silently dropped: {goals:?}");
-    requests_end(session)?;
+    check_no_pending_requests(session)?;
     for notice in &session.notices {
         if let PageNotice::AdminFailed(_, action, AdminError::TimedOut) = notice {
             bail!("a request timed out in a healthy cluster: {action:?}");
@@ -93,7 +93,7 @@ pub(super) fn has_lost_store(session: &Session) -> bool {
 }
 
 /// Checks that each region with a quorum accepts a write, and that its voters catch up.
-pub(super) fn regions_recover(session: &mut Session) -> Result<()> {
+pub(super) fn check_regions_recover(session: &mut Session) -> Result<()> {
     // Restarted stores report their regions only once they have booted.
     session.run_ms(POLL_INTERVAL_MS)?;
     for shown in session.frame().regions.clone() {
@@ -131,8 +131,10 @@ pub(super) fn write(session: &mut Session, region: &Region) -> Result<bool> {
         .plus(RECOVERY_TIMEOUT_MS * 1_000);
     while session.sim.conductor().now() < deadline && has_quorum(session, region.id) {
         let command = Command::put(key.clone(), "check");
-        let Acted::Submitted(id) = session.sim.act(Action::Submit { command, via: None })? else {
-            unreachable!("a submitted command has an id");
+        let ActionOutcome::Submitted(id) =
+            session.sim.act(Action::Submit { command, via: None })?
+        else {
+            unreachable!("Submit always returns an operation ID");
         };
         let mut state = OperationState::Open;
         poll(session, RECOVERY_TIMEOUT_MS, |session| {
@@ -185,7 +187,7 @@ fn is_caught_up(session: &Session, id: RegionId) -> bool {
         return false;
     };
     let members = leader.conf_state();
-    let runs = |store| session.page.process_state(store) == Some(Life::Up);
+    let runs = |store| session.page.process_state(store) == Some(ProcessStatus::Up);
     let mut voters = region
         .peers
         .iter()

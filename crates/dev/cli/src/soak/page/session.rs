@@ -17,7 +17,7 @@ use cluster::{
 use protocol::{DiskKind, FromConductor, ToConductor};
 use types::{
     action::Action,
-    frame::{Frame, Life},
+    frame::{Frame, ProcessStatus},
     io::Stop,
     scheduler::OperatorRequest,
     settings::Settings,
@@ -68,7 +68,7 @@ impl Session {
 
     fn connect(&mut self, resumed: bool) {
         self.sim.conductor_mut().stop_recording();
-        self.sim.conductor_mut().watch();
+        self.sim.conductor_mut().enable_invariant_checks();
         self.receive(FromConductor::Opened {
             cluster: self.page.setup.cluster.clone(),
             disks: DiskKind::IndexedDb,
@@ -82,7 +82,10 @@ impl Session {
     }
 
     pub(super) fn frame(&self) -> &Frame {
-        self.page.frame.as_ref().expect("the page has a frame")
+        self.page
+            .frame
+            .as_ref()
+            .expect("a frame is sent on connect")
     }
 
     /// Advances virtual time and shows the next frame. Fails if an invariant is violated or a store
@@ -95,7 +98,7 @@ impl Session {
             bail!("{violation}");
         }
         for store in &self.frame().stores {
-            if let Life::Stopped(stop) = &store.life
+            if let ProcessStatus::Stopped(stop) = &store.life
                 && !matches!(stop, Stop::CorruptRow { .. })
             {
                 bail!("{} stopped: {stop}", store.id);
@@ -119,7 +122,7 @@ impl Session {
         let effects = msgs.flat_map(|msg| page.update(Event::Msg(msg), 0.0));
         let actions = effects.filter_map(|effect| match effect {
             Effect::Send(message) => match *message {
-                ToConductor::Act { ask, action } => Some((ask, action)),
+                ToConductor::Act { id, action } => Some((id, action)),
                 _ => None,
             },
             _ => None,
@@ -129,13 +132,13 @@ impl Session {
             return false;
         }
         self.page = page;
-        for (ask, action) in actions {
+        for (id, action) in actions {
             let result = self.sim.act(action.clone());
             if result.is_ok() {
                 self.actions
                     .push((self.sim.conductor().now(), Some(action)));
             }
-            self.receive(FromConductor::Acted { ask, result });
+            self.receive(FromConductor::Acted { id, result });
         }
         true
     }

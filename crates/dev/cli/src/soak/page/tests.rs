@@ -34,7 +34,7 @@ fn cluster(replicas: u64, scheduler: bool) -> Result<Session> {
     session.run_ms(100)?;
     session.click(commands::CAMPAIGN.on(S1));
     session.run_ms(1_000)?;
-    checks::regions_recover(&mut session)?;
+    checks::check_regions_recover(&mut session)?;
     Ok(session)
 }
 
@@ -42,21 +42,21 @@ fn request_voters(session: &mut Session, voters: &[u64]) -> Goal {
     let voters: Vec<StoreId> = voters.iter().copied().map(StoreId::new).collect();
     assert!(
         change_voters(session, &voters),
-        "the page offers the change"
+        "the voter change was not sent"
     );
     Goal::Voters(R1, voters)
 }
 
 /// Waits until all goals are met, and checks that the cluster is healthy afterward.
-fn reach(session: &mut Session, goals: &[Goal]) -> Result<()> {
+fn wait_for_goals(session: &mut Session, goals: &[Goal]) -> Result<()> {
     let are_met = |session: &Session| goals.iter().all(|goal| goal.is_met(session.frame()));
     ensure!(
         checks::poll(session, 10_000, are_met)?,
         "not reached: {goals:?}"
     );
-    checks::requests_complete(session, Vec::new())?;
+    checks::check_requests_complete(session, Vec::new())?;
     assert_eq!(session.notices, []);
-    checks::regions_recover(session)
+    checks::check_regions_recover(session)
 }
 
 #[test]
@@ -65,12 +65,12 @@ fn new_voter_outranks_tombstone_after_reload() -> Result<()> {
     session.reload();
     session.run_ms(3_000)?;
     assert!(session.click(commands::ADD_PEER.on(S4)));
-    reach(&mut session, &[Goal::Peer(R1, S4)])?;
+    wait_for_goals(&mut session, &[Goal::Peer(R1, S4)])?;
     assert!(session.click(commands::REMOVE_PEER.on(S4)));
-    reach(&mut session, &[Goal::NoPeer(R1, S4)])?;
+    wait_for_goals(&mut session, &[Goal::NoPeer(R1, S4)])?;
     session.run_ms(5_000)?;
     let goal = request_voters(&mut session, &[1, 4]);
-    reach(&mut session, &[goal])
+    wait_for_goals(&mut session, &[goal])
 }
 
 #[test]
@@ -80,7 +80,7 @@ fn ids_increase_across_reloads_without_scheduler() -> Result<()> {
     for _ in 0..3 {
         for voters in [&[1, 2, 4][..], &[1, 2, 3]] {
             let goal = request_voters(&mut session, voters);
-            reach(&mut session, &[goal])?;
+            wait_for_goals(&mut session, &[goal])?;
             ids.extend(session.frame().region.peers.last().map(|peer| peer.id));
         }
         session.reload();
@@ -97,7 +97,7 @@ fn voter_change_overlapping_split_gets_distinct_ids() -> Result<()> {
         assert!(split(&mut session, "m"));
         session.run_ms(delay_ms)?;
         let voters = request_voters(&mut session, &[1, 4, 5]);
-        reach(&mut session, &[Goal::Boundary("m".to_owned()), voters])?;
+        wait_for_goals(&mut session, &[Goal::Boundary("m".to_owned()), voters])?;
     }
     Ok(())
 }
@@ -106,7 +106,7 @@ fn voter_change_overlapping_split_gets_distinct_ids() -> Result<()> {
 fn client_follows_region_without_scheduler() -> Result<()> {
     let mut session = cluster(3, false)?;
     let goal = request_voters(&mut session, &[4, 5]);
-    reach(&mut session, &[goal])
+    wait_for_goals(&mut session, &[goal])
 }
 
 #[test]
@@ -114,7 +114,7 @@ fn voter_change_replaces_both_of_two_peers() -> Result<()> {
     for voters in [&[3][..], &[2], &[2, 3]] {
         let mut session = cluster(2, true)?;
         let goal = request_voters(&mut session, voters);
-        reach(&mut session, &[goal])?;
+        wait_for_goals(&mut session, &[goal])?;
     }
     Ok(())
 }
@@ -134,7 +134,7 @@ fn split_waits_for_joint_phase_to_end() -> Result<()> {
     );
     session.notices.clear();
     session.click(commands::START.on(S4));
-    reach(&mut session, &[voters, Goal::Boundary("m".to_owned())])
+    wait_for_goals(&mut session, &[voters, Goal::Boundary("m".to_owned())])
 }
 
 /// After the reload, the stores start with different memberships, which is not a violation.
@@ -143,11 +143,11 @@ fn reload_with_lagging_peer_reports_no_violation() -> Result<()> {
     let mut session = cluster(5, true)?;
     session.click(commands::ISOLATE.on(S4));
     let goal = request_voters(&mut session, &[5]);
-    reach(&mut session, &[goal])?;
+    wait_for_goals(&mut session, &[goal])?;
     session.reload();
     session.run_ms(1_000)?;
     session.heal();
-    checks::regions_recover(&mut session)
+    checks::check_regions_recover(&mut session)
 }
 
 #[test]

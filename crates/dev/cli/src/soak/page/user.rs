@@ -25,7 +25,7 @@ const SETTINGS: [(&str, u64); 6] = [
     ("hibernate_above", 2),
 ];
 /// How many commands the user tries in one step before giving up.
-const ATTEMPTS: u32 = 30;
+const MAX_ATTEMPTS: u32 = 30;
 
 pub(super) struct User {
     rng: Rng,
@@ -75,7 +75,7 @@ impl User {
             5..=7 => self.use_client(session),
             8..=13 => drop(self.request(session)),
             14 if self.destroys_data => self.destroy_disk(session),
-            _ => self.click_anything(session),
+            _ => self.click_random_command(session),
         }
     }
 
@@ -127,17 +127,17 @@ impl User {
 
     fn change_voters(&mut self, session: &mut Session) -> Option<Goal> {
         let region = session.frame().region.id;
-        let voters = self.subset(session);
+        let voters = self.random_stores(session);
         change_voters(session, &voters).then_some(Goal::Voters(region, voters))
     }
 
     fn split(&mut self, session: &mut Session) -> Option<Goal> {
-        let key = self.key();
+        let key = self.random_key();
         split(session, &key).then_some(Goal::Boundary(key))
     }
 
     /// Clicks a random command of the registry that changes the cluster.
-    fn click_anything(&mut self, session: &mut Session) {
+    fn click_random_command(&mut self, session: &mut Session) {
         if self.rng.chance(50) {
             split(session, "");
             return;
@@ -149,7 +149,7 @@ impl User {
             let on_message = commands::ON_MESSAGE.iter();
             all.extend(on_message.map(|command| command.on(motion::key(message))));
         }
-        for _ in 0..ATTEMPTS {
+        for _ in 0..MAX_ATTEMPTS {
             let command = self.pick(&all);
             if self.may_click(session, command) && session.click(command) {
                 return;
@@ -178,7 +178,7 @@ impl User {
     }
 
     fn partition(&mut self, session: &mut Session) {
-        let far_side = self.subset(session);
+        let far_side = self.random_stores(session);
         let one_way = self.rng.chance(300);
         let apply = NetworkMsg::Partition { one_way };
         use_tool(session, Tool::Partition, far_side, apply.into());
@@ -194,18 +194,18 @@ impl User {
         use CommandKind::{Append, CompareAndSet, Delete, Get, Put, Scan};
         let kind = self.pick(&[Put, Put, Put, Get, Delete, Scan, Append, CompareAndSet]);
         let inputs = [
-            ClientMsg::Edit(Field::Key, self.key()),
-            ClientMsg::Edit(Field::Value, self.key()),
+            ClientMsg::Edit(Field::Key, self.random_key()),
+            ClientMsg::Edit(Field::Value, self.random_key()),
             ClientMsg::Submit(kind),
         ];
         session.input(inputs.map(Msg::from));
     }
 
-    fn key(&mut self) -> String {
+    fn random_key(&mut self) -> String {
         format!("k{:03}", self.rng.below(12))
     }
 
-    fn subset(&mut self, session: &Session) -> Vec<StoreId> {
+    fn random_stores(&mut self, session: &Session) -> Vec<StoreId> {
         let mut stores = session.page.stores();
         stores.retain(|_| self.rng.chance(450));
         stores

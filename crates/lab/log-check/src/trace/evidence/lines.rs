@@ -5,10 +5,10 @@ use std::ops::Range;
 use trace::{Applied, Disk, FieldNames, Fields, Line, Request, StateLine, Step, Timed};
 
 /// The index of a line in the trace.
-pub(super) type Place = usize;
+pub(super) type LineIndex = usize;
 
 /// Maximum lines searched for a server's adjacent step. Other servers' lines are interleaved.
-const STEP_LINES: usize = 64;
+const MAX_SEARCH_LINES: usize = 64;
 /// Maximum age in microseconds of a message that counts as having just arrived.
 const ARRIVAL_WINDOW_US: u64 = 1_000;
 
@@ -33,9 +33,9 @@ enum Key {
 }
 
 impl<'a> Lines<'a> {
-    pub(super) fn of(trace: &'a [u8]) -> Self {
+    pub(super) fn new(trace: &'a [u8]) -> Self {
         let index = |text| {
-            let Timed { us, group, line } = Timed::read(text)?;
+            let Timed { us, group, line } = Timed::parse(text)?;
             let key = match line {
                 Line::State(state) => Some(Key::State(state.server)),
                 Line::Saved { server, .. } => Some(Key::Saved(server)),
@@ -55,31 +55,31 @@ impl<'a> Lines<'a> {
         Self(trace::lines(trace).filter_map(index).collect())
     }
 
-    pub(super) const fn end(&self) -> Place {
+    pub(super) const fn end(&self) -> LineIndex {
         self.0.len()
     }
 
-    pub(super) fn us(&self, place: Place) -> u64 {
+    pub(super) fn us(&self, place: LineIndex) -> u64 {
         self.0[place].us
     }
 
     /// Returns the range of lines with timestamp `us`.
-    pub(super) fn at(&self, us: u64) -> Range<Place> {
+    pub(super) fn at(&self, us: u64) -> Range<LineIndex> {
         let first = self.0.partition_point(|line| line.us < us);
         first..self.0.partition_point(|line| line.us <= us)
     }
 
-    pub(super) fn line(&self, place: Place) -> Option<Line<'a>> {
-        Timed::read(self.0.get(place)?.text).map(|timed| timed.line)
+    pub(super) fn line(&self, place: LineIndex) -> Option<Line<'a>> {
+        Timed::parse(self.0.get(place)?.text).map(|timed| timed.line)
     }
 
     /// Returns the lines that match `key` and are in the same group as the line `near`.
-    fn with(
+    fn lines_with_key(
         &self,
-        places: impl Iterator<Item = Place>,
-        near: Place,
+        places: impl Iterator<Item = LineIndex>,
+        near: LineIndex,
         key: Key,
-    ) -> impl Iterator<Item = (Place, Line<'a>)> {
+    ) -> impl Iterator<Item = (LineIndex, Line<'a>)> {
         let wanted = (self.0[near].group, Some(key));
         let places =
             places.filter(move |place| (self.0[*place].group, self.0[*place].key) == wanted);
@@ -88,7 +88,7 @@ impl<'a> Lines<'a> {
 
     /// Returns the student's field names, which raftkit reports when the first server starts.
     pub(super) fn field_names(&self) -> FieldNames {
-        let names = (0..STEP_LINES).find_map(|place| match self.line(place)? {
+        let names = (0..MAX_SEARCH_LINES).find_map(|place| match self.line(place)? {
             Line::Kit(names) => Some(names),
             _ => None,
         });
@@ -96,19 +96,19 @@ impl<'a> Lines<'a> {
     }
 
     /// Returns the server that acts in a line. For a message, this is its sender or receiver.
-    pub(super) fn actor(&self, place: Place) -> Option<u32> {
+    pub(super) fn actor(&self, place: LineIndex) -> Option<u32> {
         match self.line(place)? {
             Line::State(StateLine { server, .. })
             | Line::Request(Request { from: server, .. })
             | Line::Start { server, .. }
             | Line::Crash { server, .. }
             | Line::Applied { server, .. }
-            | Line::Counted { server, .. }
+            | Line::StaleMatch { server, .. }
             | Line::Timer { server, .. } => Some(server),
             Line::Store(store) => Some(store.server),
             Line::Progress { rpc, step } => match step {
-                Step::There | Step::Answered => Some(self.request(place, rpc)?.1.to),
-                Step::Back(_) => Some(self.request(place, rpc)?.1.from),
+                Step::Delivered | Step::Responded => Some(self.find_request(place, rpc)?.1.to),
+                Step::Returned(_) => Some(self.find_request(place, rpc)?.1.from),
                 _ => None,
             },
             _ => None,
@@ -116,9 +116,9 @@ impl<'a> Lines<'a> {
     }
 
     /// Returns a server's latest state before `place`.
-    pub(super) fn state_before(&self, place: Place, server: u32) -> Option<StateLine<'a>> {
+    pub(super) fn state_before(&self, place: LineIndex, server: u32) -> Option<StateLine<'a>> {
         match self
-            .with((0..place).rev(), place, Key::State(server))
+            .lines_with_key((0..place).rev(), place, Key::State(server))
             .next()?
         {
             (_, Line::State(state)) => Some(state),
@@ -128,9 +128,9 @@ impl<'a> Lines<'a> {
 
     /// Returns a server's last persisted state before `place`. Skipped for TinyKV, which only
     /// reports it when a store stops.
-    pub(super) fn disk_before(&self, place: Place, server: u32) -> Option<Disk> {
+    pub(super) fn disk_before(&self, place: LineIndex, server: u32) -> Option<Disk> {
         match self
-            .with((0..place).rev(), place, Key::Saved(server))
+            .lines_with_key((0..place).rev(), place, Key::Saved(server))
             .next()?
         {
             (_, Line::Saved { disk, .. }) if self.0[place].group == 0 => Some(disk),
@@ -141,7 +141,7 @@ impl<'a> Lines<'a> {
     /// Returns the commands and snapshots delivered to a server's service in one incarnation.
     pub(super) fn applied(
         &self,
-        places: impl Iterator<Item = Place>,
+        places: impl Iterator<Item = LineIndex>,
         server: u32,
         wanted: u64,
     ) -> impl Iterator<Item = Applied> {
@@ -158,8 +158,8 @@ impl<'a> Lines<'a> {
     }
 
     /// Finds request `rpc` before `place` and returns it with its send time.
-    pub(super) fn request(&self, place: Place, rpc: u64) -> Option<(u64, Request<'a>)> {
-        let mut lines = self.with((0..place).rev(), place, Key::Rpc(rpc));
+    pub(super) fn find_request(&self, place: LineIndex, rpc: u64) -> Option<(u64, Request<'a>)> {
+        let mut lines = self.lines_with_key((0..place).rev(), place, Key::Rpc(rpc));
         lines.find_map(|(place, line)| match line {
             Line::Request(request) => Some((self.us(place), request)),
             _ => None,
@@ -169,11 +169,11 @@ impl<'a> Lines<'a> {
     /// Returns the progress events of a request within `places`.
     fn steps(
         &self,
-        places: impl Iterator<Item = Place>,
-        near: Place,
+        places: impl Iterator<Item = LineIndex>,
+        near: LineIndex,
         rpc: u64,
-    ) -> impl Iterator<Item = (Place, Step<'a>)> {
-        let lines = self.with(places, near, Key::Rpc(rpc));
+    ) -> impl Iterator<Item = (LineIndex, Step<'a>)> {
+        let lines = self.lines_with_key(places, near, Key::Rpc(rpc));
         lines.map_while(|(place, line)| match line {
             Line::Progress { step, .. } => Some((place, step)),
             _ => None,
@@ -181,44 +181,45 @@ impl<'a> Lines<'a> {
     }
 
     /// Finds the line at which a request arrived, at or before `place`.
-    pub(super) fn arrival(&self, place: Place, rpc: u64) -> Option<Place> {
+    pub(super) fn find_arrival(&self, place: LineIndex, rpc: u64) -> Option<LineIndex> {
         let mut steps = self.steps((0..=place).rev(), place, rpc);
-        Some(steps.find(|(_, step)| matches!(step, Step::There))?.0)
+        Some(steps.find(|(_, step)| matches!(step, Step::Delivered))?.0)
     }
 
     /// Finds the line at which a request was answered, at or before `place`.
-    pub(super) fn answered(&self, place: Place, rpc: u64) -> Option<Place> {
+    pub(super) fn find_response_sent(&self, place: LineIndex, rpc: u64) -> Option<LineIndex> {
         let mut steps = self.steps((0..=place).rev(), place, rpc);
-        Some(steps.find(|(_, step)| matches!(step, Step::Answered))?.0)
+        Some(steps.find(|(_, step)| matches!(step, Step::Responded))?.0)
     }
 
     /// Finds the response to a request at or after `place`. Returns `None` if it was lost.
-    pub(super) fn reply(&self, place: Place, rpc: u64) -> Option<Fields<'a>> {
+    pub(super) fn find_reply(&self, place: LineIndex, rpc: u64) -> Option<Fields<'a>> {
         let mut steps = self.steps(place..self.end(), place, rpc);
         steps.find_map(|(_, step)| match step {
-            Step::Back(reply) => Some(Some(reply)),
+            Step::Returned(reply) => Some(Some(reply)),
             Step::Lost => Some(None),
             _ => None,
         })?
     }
 
     /// Whether the response to a request is flagged as sent before persisting, at or after `place`.
-    pub(super) fn is_unsaved(&self, place: Place, rpc: u64) -> bool {
+    pub(super) fn is_unsaved(&self, place: LineIndex, rpc: u64) -> bool {
         let steps = self.steps(place..self.end(), place, rpc);
-        let mut open = steps.take_while(|(_, step)| !matches!(step, Step::Back(_) | Step::Lost));
+        let mut open =
+            steps.take_while(|(_, step)| !matches!(step, Step::Returned(_) | Step::Lost));
         open.any(|(_, step)| matches!(step, Step::Unsaved))
     }
 
     /// Returns the first line in `places` in which the server acts, ignoring timer resets.
-    fn next_of(
+    fn next_action(
         &self,
-        places: impl Iterator<Item = Place>,
-        near: Place,
+        places: impl Iterator<Item = LineIndex>,
+        near: LineIndex,
         server: u32,
-    ) -> Option<(Place, Line<'a>)> {
+    ) -> Option<(LineIndex, Line<'a>)> {
         let group = self.0[near].group;
         let places = places
-            .take(STEP_LINES)
+            .take(MAX_SEARCH_LINES)
             .filter(|place| self.0[*place].group == group);
         let own = places.filter(|place| self.actor(*place) == Some(server));
         let mut own = own.filter_map(|place| Some((place, self.line(place)?)));
@@ -226,13 +227,13 @@ impl<'a> Lines<'a> {
     }
 
     /// Returns the request that a server answers immediately after `place`.
-    pub(super) fn answer_after(&self, place: Place, server: u32) -> Option<u64> {
-        match self.next_of(place + 1..self.end(), place, server)? {
+    pub(super) fn response_after(&self, place: LineIndex, server: u32) -> Option<u64> {
+        match self.next_action(place + 1..self.end(), place, server)? {
             (
                 _,
                 Line::Progress {
                     rpc,
-                    step: Step::Answered,
+                    step: Step::Responded,
                 },
             ) => Some(rpc),
             _ => None,
@@ -240,12 +241,12 @@ impl<'a> Lines<'a> {
     }
 
     /// Finds the line at which a message reached the server immediately before `place`.
-    pub(super) fn arrival_before(&self, place: Place, server: u32) -> Option<Place> {
-        let (before, line) = self.next_of((0..place).rev(), place, server)?;
+    pub(super) fn arrival_before(&self, place: LineIndex, server: u32) -> Option<LineIndex> {
+        let (before, line) = self.next_action((0..place).rev(), place, server)?;
         let is_arrival = matches!(
             line,
             Line::Progress {
-                step: Step::There | Step::Back(_),
+                step: Step::Delivered | Step::Returned(_),
                 ..
             }
         );

@@ -15,11 +15,13 @@ pub(crate) enum StoreViolation {
     /// Two stores disagree about the keys or the members of a region in the same epoch.
     RegionsDiffer { version: u64, conf: u64 },
     /// A region's epoch `(version, conf_ver)` decreases on a store.
-    EpochFell { from: (u64, u64), to: (u64, u64) },
+    #[serde(rename = "EpochFell")]
+    EpochDecreased { from: (u64, u64), to: (u64, u64) },
     /// A store persists an applied index above the commit index.
     AppliedEarly { index: u64, commit: u64 },
     /// The persisted applied index decreases.
-    IndexFell { from: u64, to: u64 },
+    #[serde(rename = "IndexFell")]
+    IndexDecreased { from: u64, to: u64 },
     /// An entry is marked as applied on disk before its data is written.
     DataAfterIndex { index: u64 },
     /// A removed peer keeps applying entries.
@@ -62,7 +64,7 @@ pub(crate) enum MembersSource {
 impl StoreViolation {
     /// Returns the course function that is likely incomplete, or an empty string if a specific line
     /// is blamed instead.
-    pub(crate) const fn function(self) -> &'static str {
+    pub(crate) const fn suspect_function(self) -> &'static str {
         match self {
             Self::MembersDiffer { source, .. } => match source {
                 MembersSource::Start => "newRaft",
@@ -76,17 +78,17 @@ impl StoreViolation {
 
     pub(crate) const fn invariant(self) -> Invariant {
         match self {
-            Self::RegionsOverlap { .. } | Self::StrayKey { .. } => Invariant::RangesApart,
+            Self::RegionsOverlap { .. } | Self::StrayKey { .. } => Invariant::DisjointRanges,
             Self::RegionsDiffer { .. } | Self::EpochWithoutChange { .. } => {
-                Invariant::EpochNamesShape
+                Invariant::EpochConsistency
             }
             Self::Responds(_) => Invariant::Linearizable,
             Self::PeersShareStore { .. } | Self::MembersDiffer { .. } => Invariant::Membership,
-            Self::EmptyRegion { .. } => Invariant::SplitTiles,
-            Self::LogBeforeSnapshot { .. } => Invariant::InstallWhole,
-            Self::EpochFell { .. } | Self::IndexFell { .. } => Invariant::Monotonic,
+            Self::EmptyRegion { .. } => Invariant::SplitCoverage,
+            Self::LogBeforeSnapshot { .. } => Invariant::AtomicSnapshot,
+            Self::EpochDecreased { .. } | Self::IndexDecreased { .. } => Invariant::Monotonic,
             Self::AppliedEarly { .. } | Self::DataAfterIndex { .. } => Invariant::Order,
-            Self::RemovedApplies => Invariant::GoneForGood,
+            Self::RemovedApplies => Invariant::RemovalPermanent,
             Self::DataDiffer { .. } | Self::AppliedAgain { .. } | Self::EpochsDiffer { .. } => {
                 Invariant::StateMachineSafety
             }
@@ -103,7 +105,7 @@ impl StoreViolation {
                 second = id(other)
             ),
             Self::RegionsDiffer { version, conf } => message!("rule-store-mismatch", version, conf),
-            Self::EpochFell { from, to } => message!(
+            Self::EpochDecreased { from, to } => message!(
                 "rule-store-epoch",
                 version = from.0,
                 conf = from.1,
@@ -111,7 +113,7 @@ impl StoreViolation {
                 new_conf = to.1
             ),
             Self::AppliedEarly { index, commit } => message!("rule-store-early", index, commit),
-            Self::IndexFell { from, to } => message!("rule-store-index", index = from, to),
+            Self::IndexDecreased { from, to } => message!("rule-store-index", index = from, to),
             Self::DataAfterIndex { index } => message!("rule-store-late-data", index),
             Self::RemovedApplies => message!("rule-store-removed"),
             Self::DataDiffer { index, keys } => message!(
@@ -151,13 +153,13 @@ impl StoreViolation {
     }
 
     /// Returns the message keys of the run-independent summary and of the advice.
-    pub(crate) const fn kind(self) -> (&'static str, &'static str) {
+    pub(crate) const fn summary_keys(self) -> (&'static str, &'static str) {
         match self {
             Self::RegionsOverlap { .. } => ("summary-store-overlap", "advice-store-no-overlap"),
             Self::RegionsDiffer { .. } => ("summary-store-mismatch", "advice-store-same-on-all"),
-            Self::EpochFell { .. } => ("summary-store-epoch", "advice-store-keep-epoch"),
+            Self::EpochDecreased { .. } => ("summary-store-epoch", "advice-store-keep-epoch"),
             Self::AppliedEarly { .. } => ("summary-store-early", "advice-store-apply-committed"),
-            Self::IndexFell { .. } => ("summary-store-index", "advice-store-apply-once"),
+            Self::IndexDecreased { .. } => ("summary-store-index", "advice-store-apply-once"),
             Self::DataAfterIndex { .. } => {
                 ("summary-store-late-data", "advice-store-save-together")
             }
@@ -203,7 +205,7 @@ impl StoreViolation {
     }
 
     /// Describes the first or second of the two conflicting events, using the title's variables.
-    pub(crate) fn event(self, is_first: bool) -> Message {
+    pub(crate) fn event_title(self, is_first: bool) -> Message {
         let key = self.event_key(is_first).into();
         Message {
             key,
@@ -216,13 +218,13 @@ impl StoreViolation {
             (Self::RegionsOverlap { .. }, true) => "event-store-owns-other",
             (Self::RegionsOverlap { .. }, false) => "event-store-owns",
             (Self::RegionsDiffer { .. }, _) => "event-store-saves-region",
-            (Self::EpochFell { .. }, true) => "event-store-has-epoch",
-            (Self::EpochFell { .. }, false) => "event-store-has-stale-epoch",
+            (Self::EpochDecreased { .. }, true) => "event-store-has-epoch",
+            (Self::EpochDecreased { .. }, false) => "event-store-has-stale-epoch",
             (Self::AppliedEarly { .. } | Self::LogBeforeSnapshot { .. }, _) => {
                 "event-store-saves-index"
             }
-            (Self::IndexFell { .. }, true) => "event-store-saves-index",
-            (Self::IndexFell { .. }, false) => "event-store-saves-stale-index",
+            (Self::IndexDecreased { .. }, true) => "event-store-saves-index",
+            (Self::IndexDecreased { .. }, false) => "event-store-saves-stale-index",
             (Self::DataAfterIndex { .. } | Self::AppliedAgain { .. }, true) => {
                 "event-store-saves-index"
             }

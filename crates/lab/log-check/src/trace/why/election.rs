@@ -7,64 +7,71 @@ use trace::{Field, Kind};
 
 use crate::describe::message;
 
-use super::past::{Past, Position, Rpc, Seen};
+use super::past::{Past, Position, Rpc, StateRef};
 use super::{Explanation, Name, Names, Reason};
 
-pub(super) fn role(past: &Past<'_>, now: Seen<'_, '_>) -> Explanation {
+pub(super) fn explain_role(past: &Past<'_>, now: StateRef<'_, '_>) -> Explanation {
     let server = now.state.server;
-    if let Some(crash) = past.crash(server, past.end()) {
+    if let Some(crash) = past.find_crash(server, past.end()) {
         let sentence = message!("explain-crashes", server = now.name());
         return Explanation {
             summary: message!("explain-is-down", server = now.name()),
-            reasons: vec![past.reason((crash, server), sentence, past.code(crash), Vec::new())],
+            reasons: vec![past.build_reason(
+                (crash, server),
+                sentence,
+                past.test_location(crash),
+                Vec::new(),
+            )],
         };
     }
-    let (entered, _) = past.change(now, |state| state.term);
-    let asked: Vec<&Rpc<'_>> = requests_for_votes(past, server)
+    let (entered, _) = past.last_change(now, |state| state.term);
+    let vote_rpcs: Vec<&Rpc<'_>> = vote_requests(past, server)
         .filter(|rpc| rpc.term == Some(now.state.term) && rpc.sent > entered.at)
         .collect();
-    let heard = newest_append(past, server, past.end());
-    let heard = heard.filter(|rpc| rpc.term == Some(now.state.term));
+    let last_contact = latest_append(past, server, past.end());
+    let last_contact = last_contact.filter(|rpc| rpc.term == Some(now.state.term));
     match () {
-        () if now.state.is_leader() => leader(past, now, &asked),
-        () if !asked.is_empty() && heard.is_none() => candidate(past, now, &asked),
-        () => follower(past, now, heard),
+        () if now.state.is_leader() => explain_leader(past, now, &vote_rpcs),
+        () if !vote_rpcs.is_empty() && last_contact.is_none() => {
+            explain_candidate(past, now, &vote_rpcs)
+        }
+        () => explain_follower(past, now, last_contact),
     }
 }
 
-fn requests_for_votes<'p, 'a>(past: &'p Past<'a>, from: u32) -> impl Iterator<Item = &'p Rpc<'a>> {
+fn vote_requests<'p, 'a>(past: &'p Past<'a>, from: u32) -> impl Iterator<Item = &'p Rpc<'a>> {
     let rpcs = past.rpcs.iter();
     rpcs.filter(move |rpc| rpc.kind == Kind::Vote && rpc.request.from == from)
 }
 
 /// Returns the latest request from a leader that server `to` answered before `end`.
-fn newest_append<'p, 'a>(past: &'p Past<'a>, to: u32, end: Position) -> Option<&'p Rpc<'a>> {
-    let of_leader = |rpc: &&Rpc<'_>| matches!(rpc.kind, Kind::Append | Kind::Snapshot);
-    let rpcs = past.rpcs.iter().filter(of_leader);
-    let answered =
-        rpcs.filter(|rpc| rpc.request.to == to && rpc.answered.is_some_and(|at| at < end));
-    answered.max_by_key(|rpc| rpc.answered)
+fn latest_append<'p, 'a>(past: &'p Past<'a>, to: u32, end: Position) -> Option<&'p Rpc<'a>> {
+    let is_from_leader = |rpc: &&Rpc<'_>| matches!(rpc.kind, Kind::Append | Kind::Snapshot);
+    let rpcs = past.rpcs.iter().filter(is_from_leader);
+    let responded =
+        rpcs.filter(|rpc| rpc.request.to == to && rpc.responded.is_some_and(|at| at < end));
+    responded.max_by_key(|rpc| rpc.responded)
 }
 
 /// Picks one request per voter: one that was granted before `end`, or else the latest.
-fn by_voter<'p, 'a>(asked: &[&'p Rpc<'a>], end: Position) -> Vec<&'p Rpc<'a>> {
+fn one_request_per_voter<'p, 'a>(vote_rpcs: &[&'p Rpc<'a>], end: Position) -> Vec<&'p Rpc<'a>> {
     let mut chosen: BTreeMap<u32, &Rpc<'_>> = BTreeMap::new();
-    for rpc in asked.iter().filter(|rpc| rpc.sent < end) {
+    for rpc in vote_rpcs.iter().filter(|rpc| rpc.sent < end) {
         let known = chosen.entry(rpc.request.to).or_insert(rpc);
-        if !has_yes(known, end) {
+        if !is_granted_before(known, end) {
             *known = rpc;
         }
     }
     chosen.into_values().collect()
 }
 
-fn has_yes(rpc: &Rpc<'_>, end: Position) -> bool {
+fn is_granted_before(rpc: &Rpc<'_>, end: Position) -> bool {
     rpc.is_granted() == Some(true) && rpc.reply.as_ref().is_some_and(|(at, _)| *at < end)
 }
 
-fn leader(past: &Past<'_>, now: Seen<'_, '_>, asked: &[&Rpc<'_>]) -> Explanation {
+fn explain_leader(past: &Past<'_>, now: StateRef<'_, '_>, vote_rpcs: &[&Rpc<'_>]) -> Explanation {
     let (server, term) = (now.name(), now.state.term);
-    let (won, before) = past.change(now, |state| (state.term, state.leads));
+    let (won, before) = past.last_change(now, |state| (state.term, state.leads));
     if let Some(before) = before.filter(|before| before.state.is_leader()) {
         let sentence = message!("explain-keeps-role", server, term);
         return Explanation {
@@ -74,29 +81,31 @@ fn leader(past: &Past<'_>, now: Seen<'_, '_>, asked: &[&Rpc<'_>]) -> Explanation
                 term,
                 won = before.state.term
             ),
-            reasons: vec![past.changed(won, Field::Term, sentence)],
+            reasons: vec![past.change_reason(won, Field::Term, sentence)],
         };
     }
-    let asked = by_voter(asked, won.at);
-    let voted = asked.iter().filter(|rpc| has_yes(rpc, won.at));
+    let vote_rpcs = one_request_per_voter(vote_rpcs, won.at);
+    let voted = vote_rpcs
+        .iter()
+        .filter(|rpc| is_granted_before(rpc, won.at));
     let voters = Names(voted.clone().map(|rpc| rpc.request.to).collect());
-    let mut reasons = campaign(past, now, &asked);
-    reasons.extend(voted.map(|rpc| decision(past, rpc)));
+    let mut reasons = explain_campaign(past, now, &vote_rpcs);
+    reasons.extend(voted.map(|rpc| explain_vote_response(past, rpc)));
     let is_unclear = |rpc: &&&Rpc<'_>| rpc.reply.is_some() && rpc.is_granted().is_none();
-    let unclear: Vec<_> = asked.iter().filter(is_unclear).collect();
-    reasons.extend(unclear.iter().map(|rpc| decision(past, rpc)));
-    reasons.extend(late_votes(past, won));
-    reasons.push(past.changed(
+    let unclear: Vec<_> = vote_rpcs.iter().filter(is_unclear).collect();
+    reasons.extend(unclear.iter().map(|rpc| explain_vote_response(past, rpc)));
+    reasons.extend(explain_late_votes(past, won));
+    reasons.push(past.change_reason(
         won,
         Field::Leads,
         message!("explain-begins-to-lead", server, term),
     ));
-    reasons.extend(newer_term(past, now));
+    reasons.extend(explain_newer_term(past, now));
     let votes = voters.0.len() as u64 + 1;
-    let summary = match past.voters(won) {
+    let summary = match past.voter_count(won) {
         Some(1) => message!("explain-leads-alone", server),
         Some(all) if votes > all / 2 => message!("explain-leads-by-votes", server, voters),
-        Some(all) if unclear.is_empty() && !asked.is_empty() => {
+        Some(all) if unclear.is_empty() && !vote_rpcs.is_empty() => {
             message!(
                 "explain-leads-without-quorum",
                 server,
@@ -111,25 +120,26 @@ fn leader(past: &Past<'_>, now: Seen<'_, '_>, asked: &[&Rpc<'_>]) -> Explanation
 }
 
 /// Describes a server's last contact with a leader and the start of its campaign.
-fn campaign(past: &Past<'_>, now: Seen<'_, '_>, asked: &[&Rpc<'_>]) -> Vec<Reason> {
-    if asked.is_empty() {
+fn explain_campaign(past: &Past<'_>, now: StateRef<'_, '_>, vote_rpcs: &[&Rpc<'_>]) -> Vec<Reason> {
+    if vote_rpcs.is_empty() {
         return Vec::new();
     }
-    let (entered, _) = past.change(now, |state| state.term);
+    let (entered, _) = past.last_change(now, |state| state.term);
     let server = now.state.server;
-    let heard = newest_append(past, server, entered.at).map(|rpc| heard(past, rpc));
+    let last_contact =
+        latest_append(past, server, entered.at).map(|rpc| explain_last_contact(past, rpc));
     let sentence = message!(
         "explain-campaigns",
         server = now.name(),
         term = now.state.term
     );
     let code = entered.state.causes.assignment(Field::Term);
-    let requests = asked.iter().map(|rpc| rpc.sent).collect();
-    let asks = past.reason((entered.at, server), sentence, code, requests);
-    heard.into_iter().chain([asks]).collect()
+    let requests = vote_rpcs.iter().map(|rpc| rpc.sent).collect();
+    let campaign = past.build_reason((entered.at, server), sentence, code, requests);
+    last_contact.into_iter().chain([campaign]).collect()
 }
 
-fn heard(past: &Past<'_>, rpc: &Rpc<'_>) -> Reason {
+fn explain_last_contact(past: &Past<'_>, rpc: &Rpc<'_>) -> Reason {
     let (from, to) = (rpc.request.from, rpc.request.to);
     let sentence = message!(
         "explain-last-contact",
@@ -137,34 +147,34 @@ fn heard(past: &Past<'_>, rpc: &Rpc<'_>) -> Reason {
         leader = Name(from)
     );
     let arrived = rpc.arrived.unwrap_or(rpc.sent);
-    past.reason((arrived, to), sentence, None, vec![rpc.sent])
+    past.build_reason((arrived, to), sentence, None, vec![rpc.sent])
 }
 
 /// Describes stale votes from earlier terms that arrived during the winning campaign.
-fn late_votes(past: &Past<'_>, won: Seen<'_, '_>) -> Vec<Reason> {
-    let (entered, _) = past.change(won, |state| state.term);
+fn explain_late_votes(past: &Past<'_>, won: StateRef<'_, '_>) -> Vec<Reason> {
+    let (entered, _) = past.last_change(won, |state| state.term);
     let late = |rpc: &Rpc<'_>| {
         let term = rpc.term.filter(|term| *term < won.state.term)?;
         let &(at, _) = rpc.reply.as_ref().filter(|(at, _)| *at > entered.at)?;
         let sentence = message!("explain-late-vote", server = Name(rpc.request.to), term);
-        let reason = past.reason((at, rpc.request.from), sentence, None, rpc.evidence());
-        has_yes(rpc, won.at).then_some(reason)
+        let reason = past.build_reason((at, rpc.request.from), sentence, None, rpc.evidence());
+        is_granted_before(rpc, won.at).then_some(reason)
     };
-    let rpcs = requests_for_votes(past, won.state.server);
+    let rpcs = vote_requests(past, won.state.server);
     rpcs.filter_map(late).collect()
 }
 
 /// Explains why a leader has not stepped down although another server is in a newer term.
-fn newer_term(past: &Past<'_>, now: Seen<'_, '_>) -> Option<Reason> {
+fn explain_newer_term(past: &Past<'_>, now: StateRef<'_, '_>) -> Option<Reason> {
     let (server, term) = (now.state.server, now.state.term);
-    let states = past.all_states(past.end()).into_iter();
-    let newest = states.max_by_key(|seen| seen.state.term)?;
+    let states = past.latest_states(past.end()).into_iter();
+    let newest = states.max_by_key(|observed| observed.state.term)?;
     if newest.state.term <= term {
         return None;
     }
-    let told = past.rpcs.iter().find_map(|rpc| {
+    let received = past.rpcs.iter().find_map(|rpc| {
         let (at, newer, by) = match rpc.reply {
-            _ if rpc.request.to == server => (rpc.answered?, rpc.term?, rpc.request.from),
+            _ if rpc.request.to == server => (rpc.responded?, rpc.term?, rpc.request.from),
             Some((at, ref reply)) if rpc.request.from == server => {
                 (at, reply.term()?, rpc.request.to)
             }
@@ -172,33 +182,41 @@ fn newer_term(past: &Past<'_>, now: Seen<'_, '_>) -> Option<Reason> {
         };
         (newer > term).then_some((rpc, at, newer, by))
     });
-    if let Some((rpc, at, newer, by)) = told {
+    if let Some((rpc, at, newer, by)) = received {
         let sentence = message!(
             "explain-gets-newer-term",
             server = now.name(),
             term = newer,
             other = Name(by)
         );
-        return Some(past.reason((at, server), sentence, None, rpc.evidence()));
+        return Some(past.build_reason((at, server), sentence, None, rpc.evidence()));
     }
-    let (entered, _) = past.change(newest, |state| state.term);
+    let (entered, _) = past.last_change(newest, |state| state.term);
     let sentence = message!(
         "explain-misses-newer-term",
         server = newest.name(),
         term = newest.state.term,
         other = now.name()
     );
-    Some(past.changed(entered, Field::Term, sentence))
+    Some(past.change_reason(entered, Field::Term, sentence))
 }
 
-fn candidate(past: &Past<'_>, now: Seen<'_, '_>, asked: &[&Rpc<'_>]) -> Explanation {
-    let asked = by_voter(asked, past.end());
-    let mut reasons = campaign(past, now, &asked);
-    reasons.extend(asked.iter().map(|rpc| match rpc.reply {
-        Some(_) => decision(past, rpc),
-        None => past.unanswered(rpc),
+fn explain_candidate(
+    past: &Past<'_>,
+    now: StateRef<'_, '_>,
+    vote_rpcs: &[&Rpc<'_>],
+) -> Explanation {
+    let vote_rpcs = one_request_per_voter(vote_rpcs, past.end());
+    let mut reasons = explain_campaign(past, now, &vote_rpcs);
+    reasons.extend(vote_rpcs.iter().map(|rpc| match rpc.reply {
+        Some(_) => explain_vote_response(past, rpc),
+        None => past.unanswered_reason(rpc),
     }));
-    let votes = asked.iter().filter(|rpc| has_yes(rpc, past.end())).count() as u64 + 1;
+    let votes = vote_rpcs
+        .iter()
+        .filter(|rpc| is_granted_before(rpc, past.end()))
+        .count() as u64
+        + 1;
     let summary = message!(
         "explain-has-votes",
         server = now.name(),
@@ -208,25 +226,29 @@ fn candidate(past: &Past<'_>, now: Seen<'_, '_>, asked: &[&Rpc<'_>]) -> Explanat
     Explanation { summary, reasons }
 }
 
-fn follower(past: &Past<'_>, now: Seen<'_, '_>, append: Option<&Rpc<'_>>) -> Explanation {
+fn explain_follower(
+    past: &Past<'_>,
+    now: StateRef<'_, '_>,
+    append: Option<&Rpc<'_>>,
+) -> Explanation {
     let (server, term) = (now.name(), now.state.term);
-    let (entered, before) = past.change(now, |state| state.term);
+    let (entered, before) = past.last_change(now, |state| state.term);
     let mut reasons = vec![match before {
-        Some(before) => enters_term(past, before, entered),
-        None => past.changed(
+        Some(before) => explain_term_change(past, before, entered),
+        None => past.change_reason(
             entered,
             Field::Term,
             message!("explain-starts-in", server, term),
         ),
     }];
-    if let (stopped, Some(_)) = past.change(now, |state| state.leads) {
-        reasons.push(past.changed(
+    if let (stopped, Some(_)) = past.last_change(now, |state| state.leads) {
+        reasons.push(past.change_reason(
             stopped,
             Field::Leads,
             message!("explain-steps-down", server),
         ));
     }
-    reasons.extend(append.map(|rpc| heard(past, rpc)));
+    reasons.extend(append.map(|rpc| explain_last_contact(past, rpc)));
     let summary = match append {
         Some(rpc) => message!(
             "explain-follows",
@@ -240,9 +262,15 @@ fn follower(past: &Past<'_>, now: Seen<'_, '_>, append: Option<&Rpc<'_>>) -> Exp
 }
 
 /// Describes how a server entered its term, including the message that carried it, if any.
-fn enters_term(past: &Past<'_>, before: Seen<'_, '_>, entered: Seen<'_, '_>) -> Reason {
+fn explain_term_change(
+    past: &Past<'_>,
+    before: StateRef<'_, '_>,
+    entered: StateRef<'_, '_>,
+) -> Reason {
     let (server, term) = (entered.state.server, entered.state.term);
-    let request = past.handled(entered).filter(|rpc| rpc.term == Some(term));
+    let request = past
+        .handled_rpc(entered)
+        .filter(|rpc| rpc.term == Some(term));
     let is_between = |at: Position| (before.at..entered.at).contains(&at);
     let has_term = |rpc: &&Rpc<'_>| {
         let reply = rpc.reply.as_ref().filter(|_| rpc.request.from == server);
@@ -256,28 +284,34 @@ fn enters_term(past: &Past<'_>, before: Seen<'_, '_>, entered: Seen<'_, '_>) -> 
     let sentence = message!(text, server = entered.name(), term, other = Name(other));
     let code = entered.state.causes.assignment(Field::Term);
     let evidence = rpc.map(Rpc::evidence).unwrap_or_default();
-    past.reason((entered.at, server), sentence, code, evidence)
+    past.build_reason((entered.at, server), sentence, code, evidence)
 }
 
-pub(super) fn vote(past: &Past<'_>, now: Seen<'_, '_>) -> Explanation {
+pub(super) fn explain_vote(past: &Past<'_>, now: StateRef<'_, '_>) -> Explanation {
     let (server, term) = (now.state.server, now.state.term);
-    let of_term = |rpc: &&Rpc<'_>| rpc.kind == Kind::Vote && rpc.term == Some(term);
-    let rpcs = || past.rpcs.iter().filter(of_term);
+    let is_in_term = |rpc: &&Rpc<'_>| rpc.kind == Kind::Vote && rpc.term == Some(term);
+    let rpcs = || past.rpcs.iter().filter(is_in_term);
     let own: Vec<_> = rpcs().filter(|rpc| rpc.request.from == server).collect();
-    let mut answers: BTreeMap<(u32, Option<bool>), &Rpc<'_>> = BTreeMap::new();
-    for rpc in rpcs().filter(|rpc| rpc.request.to == server && rpc.answered.is_some()) {
-        let answer = (rpc.request.from, rpc.is_granted());
-        answers.entry(answer).or_insert(rpc);
+    let mut responses: BTreeMap<(u32, Option<bool>), &Rpc<'_>> = BTreeMap::new();
+    for rpc in rpcs().filter(|rpc| rpc.request.to == server && rpc.responded.is_some()) {
+        let response = (rpc.request.from, rpc.is_granted());
+        responses.entry(response).or_insert(rpc);
     }
-    let granted = answers.keys().filter(|(_, yes)| *yes == Some(true));
+    let granted = responses
+        .keys()
+        .filter(|(_, success)| *success == Some(true));
     let mut chosen: Vec<u32> = granted.map(|(candidate, _)| *candidate).collect();
     chosen.extend(own.first().map(|_| server));
-    let mut reasons = campaign(past, now, &own);
-    reasons.extend(answers.values().map(|rpc| decision(past, rpc)));
+    let mut reasons = explain_campaign(past, now, &own);
+    reasons.extend(
+        responses
+            .values()
+            .map(|rpc| explain_vote_response(past, rpc)),
+    );
     let text = match () {
         () if !chosen.is_empty() => "explain-voted-for",
-        () if answers.is_empty() => "explain-no-vote-request",
-        () if answers.keys().any(|(_, yes)| yes.is_none()) => "explain-vote-unknown",
+        () if responses.is_empty() => "explain-no-vote-request",
+        () if responses.keys().any(|(_, success)| success.is_none()) => "explain-vote-unknown",
         () => "explain-rejected-all",
     };
     let summary = message!(text, server = now.name(), term, candidates = Names(chosen));
@@ -285,17 +319,21 @@ pub(super) fn vote(past: &Past<'_>, now: Seen<'_, '_>) -> Explanation {
 }
 
 /// Describes a voter's response and any reason to reject the candidate.
-fn decision(past: &Past<'_>, rpc: &Rpc<'_>) -> Reason {
+fn explain_vote_response(past: &Past<'_>, rpc: &Rpc<'_>) -> Reason {
     let (voter, candidate) = (rpc.request.to, rpc.request.from);
     let arrived = rpc.arrived.unwrap_or(rpc.sent);
-    let answered = rpc.answered.unwrap_or(arrived);
-    let meanwhile = past.states(voter, answered);
-    let mut meanwhile = meanwhile.take_while(|seen| seen.at > arrived);
-    let voted = meanwhile.find_map(|seen| Some((seen, seen.state.causes.assignment(Field::Vote)?)));
+    let responded = rpc.responded.unwrap_or(arrived);
+    let meanwhile = past.states(voter, responded);
+    let mut meanwhile = meanwhile.take_while(|observed| observed.at > arrived);
+    let voted = meanwhile
+        .find_map(|observed| Some((observed, observed.state.causes.assignment(Field::Vote)?)));
     let voted = voted.filter(|_| rpc.is_granted() == Some(true));
     let mut evidence = rpc.evidence();
-    evidence.extend(voted.as_ref().map(|(seen, _)| seen.at));
-    let sentence = match (rpc.is_granted(), objection(past, rpc, &mut evidence)) {
+    evidence.extend(voted.as_ref().map(|(observed, _)| observed.at));
+    let sentence = match (
+        rpc.is_granted(),
+        find_rejection_reason(past, rpc, &mut evidence),
+    ) {
         (None, _) => message!("explain-response-unknown"),
         (Some(true), None) => message!("explain-votes"),
         (Some(true), Some(reason)) => message!("explain-votes-although", reason),
@@ -306,12 +344,16 @@ fn decision(past: &Past<'_>, rpc: &Rpc<'_>) -> Reason {
         .with("voter", Name(voter))
         .with("candidate", Name(candidate));
     let code = voted.map(|(_, code)| code);
-    past.reason((answered, voter), sentence, code, evidence)
+    past.build_reason((responded, voter), sentence, code, evidence)
 }
 
 /// Finds a reason to reject a vote (Figure 2 of the paper): a newer term, an earlier vote, or a
 /// more up-to-date log.
-fn objection(past: &Past<'_>, rpc: &Rpc<'_>, evidence: &mut Vec<Position>) -> Option<Message> {
+fn find_rejection_reason(
+    past: &Past<'_>,
+    rpc: &Rpc<'_>,
+    evidence: &mut Vec<Position>,
+) -> Option<Message> {
     let (voter, candidate, arrived) = (rpc.request.to, rpc.request.from, rpc.arrived?);
     let own = past.states(voter, arrived).next()?;
     if own.state.term > rpc.term? {
@@ -320,11 +362,11 @@ fn objection(past: &Past<'_>, rpc: &Rpc<'_>, evidence: &mut Vec<Position>) -> Op
     }
     let earlier_vote = past.rpcs.iter().find(|other| {
         let is_own = other.request.from == voter && other.sent < arrived;
-        let is_given = other.request.to == voter
+        let is_granted = other.request.to == voter
             && other.request.from != candidate
             && other.is_granted() == Some(true)
-            && other.answered.is_some_and(|answered| answered < arrived);
-        other.kind == Kind::Vote && other.term == rpc.term && (is_own || is_given)
+            && other.responded.is_some_and(|responded| responded < arrived);
+        other.kind == Kind::Vote && other.term == rpc.term && (is_own || is_granted)
     });
     if let Some(other) = earlier_vote {
         evidence.extend(other.evidence());

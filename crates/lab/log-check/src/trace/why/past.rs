@@ -10,16 +10,16 @@ use crate::describe::message;
 use super::{Name, Reason};
 
 /// Maximum number of preceding lines read. This covers several minutes for five servers.
-const LINES_MAX: usize = 100_000;
+const MAX_LINES: usize = 100_000;
 /// Maximum length in bytes of a quoted line.
-const EVIDENCE_MAX: usize = 400;
+const MAX_EVIDENCE_BYTES: usize = 400;
 
 /// The index of a line in [`Past`].
 pub(super) type Position = usize;
 
 /// A server state and the position of its line.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Seen<'p, 'a> {
+pub(super) struct StateRef<'p, 'a> {
     pub(super) at: Position,
     pub(super) state: &'p StateLine<'a>,
 }
@@ -32,7 +32,7 @@ pub(super) struct Rpc<'a> {
     pub(super) term: Option<u64>,
     pub(super) sent: Position,
     pub(super) arrived: Option<Position>,
-    pub(super) answered: Option<Position>,
+    pub(super) responded: Option<Position>,
     pub(super) reply: Option<(Position, Fields<'a>)>,
     pub(super) lost: Option<Position>,
     /// The state in which the receiver voted for the sender while handling this request.
@@ -65,7 +65,7 @@ pub(super) struct Past<'a> {
 
 impl<'a> Past<'a> {
     pub(super) fn read(text: &'a [u8], region: u32, until_us: u64) -> Self {
-        let read = |line: &'a [u8]| Some((Timed::read(line)?, line));
+        let read = |line: &'a [u8]| Some((Timed::parse(line)?, line));
         // Links connect stores, so they apply to all regions.
         let belongs = |timed: &Timed<'_>| {
             let is_link = matches!(timed.line, Line::Link { .. });
@@ -73,14 +73,17 @@ impl<'a> Past<'a> {
         };
         let newest_first = text.rsplit(|byte| *byte == b'\n').filter_map(read);
         let past = newest_first.filter(|(timed, _)| timed.us <= until_us && belongs(timed));
-        let mut lines: Vec<_> = past.take(LINES_MAX).collect();
+        let mut lines: Vec<_> = past.take(MAX_LINES).collect();
         lines.reverse();
-        let rpcs = rpcs(&lines);
+        let rpcs = collect_rpcs(&lines);
         Self { lines, rpcs }
     }
 
     /// Returns the lines before `end`, newest first.
-    pub(super) fn before(&self, end: Position) -> impl Iterator<Item = (Position, &Line<'a>)> {
+    pub(super) fn lines_before(
+        &self,
+        end: Position,
+    ) -> impl Iterator<Item = (Position, &Line<'a>)> {
         let lines = self.lines.iter().take(end).enumerate().rev();
         lines.map(|(at, (timed, _))| (at, &timed.line))
     }
@@ -90,26 +93,31 @@ impl<'a> Past<'a> {
     }
 
     /// Returns the states of a store's peers before `end`, newest first.
-    pub(super) fn states(&self, store: u32, end: Position) -> impl Iterator<Item = Seen<'_, 'a>> {
-        self.before(end).filter_map(move |(at, line)| match line {
-            Line::State(state) if store_of(state.server) == store_of(store) => {
-                Some(Seen { at, state })
-            }
-            _ => None,
-        })
+    pub(super) fn states(
+        &self,
+        store: u32,
+        end: Position,
+    ) -> impl Iterator<Item = StateRef<'_, 'a>> {
+        self.lines_before(end)
+            .filter_map(move |(at, line)| match line {
+                Line::State(state) if store_of(state.server) == store_of(store) => {
+                    Some(StateRef { at, state })
+                }
+                _ => None,
+            })
     }
 
-    pub(super) fn newest_state(&self, store: u32) -> Option<Seen<'_, 'a>> {
+    pub(super) fn latest_state(&self, store: u32) -> Option<StateRef<'_, 'a>> {
         self.states(store, self.end()).next()
     }
 
     /// Returns each server's latest state before `end`, ordered by ID.
-    pub(super) fn all_states(&self, end: Position) -> Vec<Seen<'_, 'a>> {
+    pub(super) fn latest_states(&self, end: Position) -> Vec<StateRef<'_, 'a>> {
         let mut newest = BTreeMap::new();
-        for (at, line) in self.before(end) {
+        for (at, line) in self.lines_before(end) {
             if let Line::State(state) = line {
-                let seen = Seen { at, state };
-                newest.entry(store_of(state.server)).or_insert(seen);
+                let observed = StateRef { at, state };
+                newest.entry(store_of(state.server)).or_insert(observed);
             }
         }
         newest.into_values().collect()
@@ -117,48 +125,50 @@ impl<'a> Past<'a> {
 
     /// Returns the state in which `value` last changed, and the preceding state. The latter is
     /// `None` if the value has not changed since the server started.
-    pub(super) fn change<'p, T: PartialEq>(
+    pub(super) fn last_change<'p, T: PartialEq>(
         &'p self,
-        now: Seen<'p, 'a>,
+        now: StateRef<'p, 'a>,
         value: impl Fn(&StateLine<'_>) -> T,
-    ) -> (Seen<'p, 'a>, Option<Seen<'p, 'a>>) {
+    ) -> (StateRef<'p, 'a>, Option<StateRef<'p, 'a>>) {
         let mut first = now;
         let earlier = self.states(now.state.server, now.at);
-        for seen in earlier.take_while(|seen| seen.state.incarnation == now.state.incarnation) {
-            if value(seen.state) != value(now.state) {
-                return (first, Some(seen));
+        for observed in
+            earlier.take_while(|observed| observed.state.incarnation == now.state.incarnation)
+        {
+            if value(observed.state) != value(now.state) {
+                return (first, Some(observed));
             }
-            first = seen;
+            first = observed;
         }
         (first, None)
     }
 
     /// Returns the request that a server was handling in a state, if there is exactly one.
-    pub(super) fn handled(&self, seen: Seen<'_, '_>) -> Option<&Rpc<'a>> {
+    pub(super) fn handled_rpc(&self, observed: StateRef<'_, '_>) -> Option<&Rpc<'a>> {
         let mut open = self.rpcs.iter().filter(|rpc| {
-            let end = rpc.answered.or(rpc.lost);
-            rpc.request.to == seen.state.server
-                && rpc.arrived.is_some_and(|arrived| arrived < seen.at)
-                && end.is_none_or(|end| end > seen.at)
+            let end = rpc.responded.or(rpc.lost);
+            rpc.request.to == observed.state.server
+                && rpc.arrived.is_some_and(|arrived| arrived < observed.at)
+                && end.is_none_or(|end| end > observed.at)
         });
         open.next().filter(|_| open.next().is_none())
     }
 
     /// Finds the line at which a server crashed, unless it has restarted since.
-    pub(super) fn crash(&self, store: u32, end: Position) -> Option<Position> {
-        let is_it = |server: &u32| store_of(*server) == store_of(store);
-        let newest = self.before(end).find_map(|(at, line)| match line {
-            Line::Crash { server, .. } if is_it(server) => Some(Some(at)),
-            Line::Start { server, .. } if is_it(server) => Some(None),
+    pub(super) fn find_crash(&self, store: u32, end: Position) -> Option<Position> {
+        let is_match = |server: &u32| store_of(*server) == store_of(store);
+        let newest = self.lines_before(end).find_map(|(at, line)| match line {
+            Line::Crash { server, .. } if is_match(server) => Some(Some(at)),
+            Line::Start { server, .. } if is_match(server) => Some(None),
             _ => None,
         });
         newest.flatten()
     }
 
     /// Finds the line at which a directed link was cut, unless it has been restored since.
-    pub(super) fn cut(&self, link: (u32, u32), end: Position) -> Option<Position> {
+    pub(super) fn find_link_cut(&self, link: (u32, u32), end: Position) -> Option<Position> {
         let link = (store_of(link.0), store_of(link.1));
-        let newest = self.before(end).find_map(|(at, line)| match line {
+        let newest = self.lines_before(end).find_map(|(at, line)| match line {
             Line::Link {
                 from, to, is_up, ..
             } if (*from, *to) == link => Some((!is_up).then_some(at)),
@@ -168,22 +178,24 @@ impl<'a> Past<'a> {
     }
 
     /// Returns the number of voters according to a server, if known.
-    pub(super) fn voters(&self, seen: Seen<'_, '_>) -> Option<u64> {
-        let members = seen.state.members.map(|members| members.count as u64);
-        let size = self.before(seen.at).find_map(|(_, line)| match line {
-            Line::Start { size, .. } => Some(u64::from(*size)),
-            _ => None,
-        });
+    pub(super) fn voter_count(&self, observed: StateRef<'_, '_>) -> Option<u64> {
+        let members = observed.state.members.map(|members| members.count as u64);
+        let size = self
+            .lines_before(observed.at)
+            .find_map(|(_, line)| match line {
+                Line::Start { size, .. } => Some(u64::from(*size)),
+                _ => None,
+            });
         members.or(size).filter(|voters| *voters > 0)
     }
 
     /// Returns the source location in the test that injected a fault.
-    pub(super) fn code(&self, at: Position) -> Option<Code> {
-        self.lines.get(at)?.0.line.test_code()
+    pub(super) fn test_location(&self, at: Position) -> Option<Code> {
+        self.lines.get(at)?.0.line.test_location()
     }
 
     /// Builds a reason for the event at line `at`, with that line and `more` as evidence.
-    pub(super) fn reason(
+    pub(super) fn build_reason(
         &self,
         (at, server): (Position, u32),
         sentence: Message,
@@ -195,7 +207,7 @@ impl<'a> Past<'a> {
         more.dedup();
         let quote = |at: &Position| {
             let text = self.lines[*at].1;
-            String::from_utf8_lossy(&text[..text.len().min(EVIDENCE_MAX)]).into_owned()
+            String::from_utf8_lossy(&text[..text.len().min(MAX_EVIDENCE_BYTES)]).into_owned()
         };
         Reason {
             sentence,
@@ -207,23 +219,28 @@ impl<'a> Past<'a> {
     }
 
     /// Builds a reason for a field change.
-    pub(super) fn changed(&self, seen: Seen<'_, '_>, field: Field, sentence: Message) -> Reason {
-        let code = seen.state.causes.assignment(field);
-        let handled = self.handled(seen).map(|rpc| rpc.sent);
-        let place = (seen.at, seen.state.server);
-        self.reason(place, sentence, code, handled.into_iter().collect())
+    pub(super) fn change_reason(
+        &self,
+        observed: StateRef<'_, '_>,
+        field: Field,
+        sentence: Message,
+    ) -> Reason {
+        let code = observed.state.causes.assignment(field);
+        let handled = self.handled_rpc(observed).map(|rpc| rpc.sent);
+        let place = (observed.at, observed.state.server);
+        self.build_reason(place, sentence, code, handled.into_iter().collect())
     }
 
     /// Explains why a request has not received a response.
-    pub(super) fn unanswered(&self, rpc: &Rpc<'_>) -> Reason {
+    pub(super) fn unanswered_reason(&self, rpc: &Rpc<'_>) -> Reason {
         let Request { from, to, .. } = rpc.request;
-        let (link, when) = match rpc.answered {
-            Some(answered) => ((to, from), answered),
+        let (link, when) = match rpc.responded {
+            Some(responded) => ((to, from), responded),
             None => ((from, to), rpc.sent),
         };
-        let cut = self.cut(link, when);
-        let crash = self.crash(to, when).filter(|_| rpc.arrived.is_none());
-        let text = match (cut, crash, rpc.lost, rpc.answered) {
+        let cut = self.find_link_cut(link, when);
+        let crash = self.find_crash(to, when).filter(|_| rpc.arrived.is_none());
+        let text = match (cut, crash, rpc.lost, rpc.responded) {
             (_, Some(_), ..) => "explain-to-crashed",
             (Some(_), ..) => "explain-link-down",
             (_, _, Some(_), Some(_)) => "explain-response-lost",
@@ -231,15 +248,15 @@ impl<'a> Past<'a> {
             _ => "explain-no-response-yet",
         };
         let fault = crash.or(cut);
-        let code = fault.and_then(|fault| self.code(fault));
+        let code = fault.and_then(|fault| self.test_location(fault));
         let mut evidence = rpc.evidence();
         evidence.extend(fault);
         let sentence = message!(text, from = Name(from), to = Name(to));
-        self.reason((rpc.sent, from), sentence, code, evidence)
+        self.build_reason((rpc.sent, from), sentence, code, evidence)
     }
 }
 
-fn rpcs<'a>(lines: &[(Timed<'a>, &'a [u8])]) -> Vec<Rpc<'a>> {
+fn collect_rpcs<'a>(lines: &[(Timed<'a>, &'a [u8])]) -> Vec<Rpc<'a>> {
     let (mut rpcs, mut by_number) = (Vec::<Rpc<'a>>::new(), BTreeMap::new());
     for (at, (timed, _)) in lines.iter().enumerate() {
         match &timed.line {
@@ -247,11 +264,11 @@ fn rpcs<'a>(lines: &[(Timed<'a>, &'a [u8])]) -> Vec<Rpc<'a>> {
                 by_number.insert(request.rpc, rpcs.len());
                 rpcs.push(Rpc {
                     request: request.clone(),
-                    kind: Kind::of(request.call),
+                    kind: Kind::from_method(request.call),
                     term: request.fields.term(),
                     sent: at,
                     arrived: None,
-                    answered: None,
+                    responded: None,
                     reply: None,
                     lost: None,
                     vote: None,
@@ -263,7 +280,7 @@ fn rpcs<'a>(lines: &[(Timed<'a>, &'a [u8])]) -> Vec<Rpc<'a>> {
                     (rpc.kind, rpc.term, to) == (Kind::Vote, Some(state.term), state.server)
                         && state.vote == Some(from.into())
                 };
-                let is_open = |rpc: &&mut Rpc<'_>| rpc.arrived.is_some() && rpc.answered.is_none();
+                let is_open = |rpc: &&mut Rpc<'_>| rpc.arrived.is_some() && rpc.responded.is_none();
                 let mut handled = rpcs.iter_mut().rev().filter(is_open);
                 if let Some(rpc) = handled.find(is_chosen) {
                     rpc.vote.get_or_insert(at);
@@ -274,11 +291,11 @@ fn rpcs<'a>(lines: &[(Timed<'a>, &'a [u8])]) -> Vec<Rpc<'a>> {
                     continue;
                 };
                 match step {
-                    Step::There => rpc.arrived = Some(at),
-                    Step::Answered => rpc.answered = Some(at),
-                    Step::Back(fields) => rpc.reply = Some((at, fields.clone())),
+                    Step::Delivered => rpc.arrived = Some(at),
+                    Step::Responded => rpc.responded = Some(at),
+                    Step::Returned(fields) => rpc.reply = Some((at, fields.clone())),
                     Step::Lost => rpc.lost = Some(at),
-                    Step::Unsaved | Step::Takes(_) | Step::Later(_) | Step::Held(_) => {}
+                    Step::Unsaved | Step::Latency(_) | Step::Delayed(_) | Step::Held(_) => {}
                 }
             }
             _ => {}
@@ -287,7 +304,7 @@ fn rpcs<'a>(lines: &[(Timed<'a>, &'a [u8])]) -> Vec<Rpc<'a>> {
     rpcs
 }
 
-impl Seen<'_, '_> {
+impl StateRef<'_, '_> {
     pub(super) const fn name(self) -> Name {
         Name(self.state.server)
     }

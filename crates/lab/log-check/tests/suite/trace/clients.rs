@@ -1,64 +1,64 @@
 //! Linearizability tests: incorrect responses are explained, and valid histories are accepted.
 
-use log_check::trace::BrokenRule;
+use log_check::trace::TraceViolation;
 use types::verdict::Invariant;
 
-use super::support::{Server, Trace, assert_explanation, cluster};
+use super::support::{Server, Trace, assert_explanation, new_cluster};
 use crate::support::{en, zh};
 
 /// Builds a trace of client operations.
 #[derive(Default)]
 struct Clients {
     trace: Trace,
-    asked: u64,
+    last_id: u64,
 }
 
 impl Clients {
     /// Records a request. `rest` holds the value and an optional version.
-    fn ask(&mut self, client: u32, call: &str, rest: &str) -> u64 {
-        self.asked += 1;
-        let ask = self.asked;
-        self.trace.wait(1).line(&format!(
-            "\"ask\":{ask},\"client\":{client},\"call\":\"{call}\",\"key\":\"x\"{rest}"
+    fn invoke(&mut self, client: u32, call: &str, rest: &str) -> u64 {
+        self.last_id += 1;
+        let id = self.last_id;
+        self.trace.wait(1).emit(&format!(
+            "\"ask\":{id},\"client\":{client},\"call\":\"{call}\",\"key\":\"x\"{rest}"
         ));
-        ask
+        id
     }
 
-    fn answer(&mut self, ask: u64, rest: &str) {
-        self.trace.wait(1).line(&format!("\"answer\":{ask}{rest}"));
+    fn respond(&mut self, id: u64, rest: &str) {
+        self.trace.wait(1).emit(&format!("\"answer\":{id}{rest}"));
     }
 
     /// Records a completed write.
     fn write(&mut self, client: u32, call: &str, value: &str) {
-        let ask = self.ask(client, call, &format!(",\"value\":\"{value}\""));
-        self.answer(ask, "");
+        let id = self.invoke(client, call, &format!(",\"value\":\"{value}\""));
+        self.respond(id, "");
     }
 
     fn get(&mut self, client: u32, value: &str) -> u64 {
-        let ask = self.ask(client, "Get", "");
-        self.answer(ask, &format!(",\"value\":\"{value}\""));
-        ask
+        let id = self.invoke(client, "Get", "");
+        self.respond(id, &format!(",\"value\":\"{value}\""));
+        id
     }
 
     /// Records a put with an expected version, as in the labs since 2025.
-    fn put_at(&mut self, client: u32, value: &str, version: u64, error: &str) {
+    fn put_versioned(&mut self, client: u32, value: &str, version: u64, error: &str) {
         let rest = format!(",\"value\":\"{value}\",\"version\":{version}");
-        let ask = self.ask(client, "Put", &rest);
-        self.answer(ask, &format!(",\"error\":\"{error}\""));
+        let id = self.invoke(client, "Put", &rest);
+        self.respond(id, &format!(",\"error\":\"{error}\""));
     }
 
-    fn get_at(&mut self, client: u32, value: &str, version: u64) {
-        let ask = self.ask(client, "Get", "");
+    fn get_versioned(&mut self, client: u32, value: &str, version: u64) {
+        let id = self.invoke(client, "Get", "");
         let rest = format!(",\"value\":\"{value}\",\"version\":{version},\"error\":\"OK\"");
-        self.answer(ask, &rest);
+        self.respond(id, &rest);
     }
 
-    fn broken(&self) -> Option<BrokenRule> {
-        self.trace.broken()
+    fn violation(&self) -> Option<TraceViolation> {
+        self.trace.violation()
     }
 
     fn assert_no_violation(&self) {
-        assert_eq!(self.broken(), None);
+        assert_eq!(self.violation(), None);
     }
 }
 
@@ -78,11 +78,17 @@ fn stale_read_cites_missed_write() {
             "Client 3 gets 13 for x",
         ],
     );
-    let broken = clients.broken().expect("a wrong answer");
-    assert_eq!(broken.rule, Invariant::Linearizable);
-    assert_eq!(en(&broken.kind()), "A client reads stale data");
-    assert!(zh(&broken.title()).contains("Get(x)") && broken.line().is_none());
-    let proofs: Vec<bool> = broken.moments.iter().map(|one| one.is_proof).collect();
+    let violation = clients
+        .violation()
+        .expect("expected a linearizability violation");
+    assert_eq!(violation.rule, Invariant::Linearizable);
+    assert_eq!(en(&violation.kind()), "A client reads stale data");
+    assert!(zh(&violation.title()).contains("Get(x)") && violation.line().is_none());
+    let proofs: Vec<bool> = violation
+        .moments
+        .iter()
+        .map(|moment| moment.is_proof)
+        .collect();
     assert_eq!(proofs, [true, false, true]);
 }
 
@@ -122,7 +128,7 @@ fn detects_non_monotonic_reads() {
     let mut clients = Clients::default();
     clients.write(1, "Put", "13");
     // The outcome of this put is unknown until client 2 reads its value.
-    clients.ask(1, "Put", ",\"value\":\"14\"");
+    clients.invoke(1, "Put", ",\"value\":\"14\"");
     clients.get(2, "14");
     clients.assert_no_violation();
     clients.get(3, "13");
@@ -138,52 +144,52 @@ fn pending_request_may_or_may_not_take_effect() {
     for read in ["a", "ab", "abc", "acb"] {
         let mut clients = Clients::default();
         clients.write(1, "Append", "a");
-        clients.ask(2, "Append", ",\"value\":\"b\"");
-        clients.ask(3, "Append", ",\"value\":\"c\"");
+        clients.invoke(2, "Append", ",\"value\":\"b\"");
+        clients.invoke(3, "Append", ",\"value\":\"c\"");
         clients.get(1, read);
         clients.assert_no_violation();
         // The append may still take effect later, but only once.
         clients.get(1, &format!("{read}b"));
-        assert_eq!(clients.broken().is_some(), read.contains('b'), "{read}");
+        assert_eq!(clients.violation().is_some(), read.contains('b'), "{read}");
     }
 }
 
 #[test]
 fn checks_versioned_puts() {
     let mut clients = Clients::default();
-    clients.put_at(1, "a", 0, "OK");
-    clients.put_at(2, "b", 0, "ErrVersion");
-    clients.put_at(2, "b", 1, "ErrMaybe");
-    clients.put_at(1, "c", 1, "ErrMaybe");
-    clients.get_at(3, "b", 2);
-    clients.put_at(3, "d", 2, "OK");
+    clients.put_versioned(1, "a", 0, "OK");
+    clients.put_versioned(2, "b", 0, "ErrVersion");
+    clients.put_versioned(2, "b", 1, "ErrMaybe");
+    clients.put_versioned(1, "c", 1, "ErrMaybe");
+    clients.get_versioned(3, "b", 2);
+    clients.put_versioned(3, "d", 2, "OK");
     clients.assert_no_violation();
     let all = clients.trace.clone();
     let after = |change: &dyn Fn(&mut Clients)| {
         let mut clients = Clients {
             trace: all.clone(),
-            asked: 100,
+            last_id: 100,
         };
         change(&mut clients);
         clients.trace.explanation().0
     };
     assert_eq!(
-        after(&|clients| clients.put_at(1, "e", 2, "OK")),
+        after(&|clients| clients.put_versioned(1, "e", 2, "OK")),
         "Put(x) succeeds twice at version 2: for client 3 and for client 1"
     );
     assert_eq!(
-        after(&|clients| clients.put_at(1, "e", 3, "ErrVersion")),
+        after(&|clients| clients.put_versioned(1, "e", 3, "ErrVersion")),
         "Put(x) by client 1 is rejected, although no other put replaced version 3"
     );
     assert_eq!(
         after(&|clients| {
-            clients.put_at(1, "e", 3, "ErrVersion");
-            clients.get_at(2, "e", 4);
+            clients.put_versioned(1, "e", 3, "ErrVersion");
+            clients.get_versioned(2, "e", 4);
         }),
         "Get(x) by client 2 returns the value of a rejected put by client 1"
     );
     assert_eq!(
-        after(&|clients| clients.get_at(2, "b", 2)),
+        after(&|clients| clients.get_versioned(2, "b", 2)),
         "Get(x) by client 2 misses an earlier put by client 3"
     );
 }
@@ -191,10 +197,10 @@ fn checks_versioned_puts() {
 #[test]
 fn missing_key_is_not_an_unwritten_value() {
     let mut clients = Clients::default();
-    clients.put_at(1, "a", 0, "ErrMaybe");
-    clients.get_at(3, "", 0);
-    clients.put_at(2, "b", 0, "ErrVersion");
-    clients.get_at(3, "", 0);
+    clients.put_versioned(1, "a", 0, "ErrMaybe");
+    clients.get_versioned(3, "", 0);
+    clients.put_versioned(2, "b", 0, "ErrVersion");
+    clients.get_versioned(3, "", 0);
     let title = clients.trace.explanation().0;
     assert_eq!(
         title,
@@ -206,11 +212,11 @@ fn missing_key_is_not_an_unwritten_value() {
 #[test]
 fn detects_read_of_rejected_put() {
     let mut clients = Clients::default();
-    clients.put_at(1, "a", 0, "OK");
-    let put = clients.ask(1, "Put", ",\"value\":\"b\",\"version\":1");
-    clients.put_at(2, "c", 1, "ErrVersion");
-    clients.answer(put, ",\"error\":\"ErrVersion\"");
-    clients.get_at(3, "b", 2);
+    clients.put_versioned(1, "a", 0, "OK");
+    let put = clients.invoke(1, "Put", ",\"value\":\"b\",\"version\":1");
+    clients.put_versioned(2, "c", 1, "ErrVersion");
+    clients.respond(put, ",\"error\":\"ErrVersion\"");
+    clients.get_versioned(3, "b", 2);
     assert_explanation(
         &clients.trace,
         "Get(x) by client 3 returns the value of a rejected put by client 1",
@@ -229,11 +235,11 @@ fn decodes_prefix_compressed_values() {
     clients.write(1, "Append", "%22long%22");
     let read = clients.get(1, "%22long%22");
     clients.write(2, "Append", "er");
-    let ask = clients.ask(1, "Get", "");
-    clients.answer(ask, &format!(",\"after\":[{read},10],\"value\":\"er\""));
+    let id = clients.invoke(1, "Get", "");
+    clients.respond(id, &format!(",\"after\":[{read},10],\"value\":\"er\""));
     clients.assert_no_violation();
-    let ask = clients.ask(1, "Get", "");
-    clients.answer(ask, &format!(",\"after\":[{read},10],\"value\":\"ere\""));
+    let id = clients.invoke(1, "Get", "");
+    clients.respond(id, &format!(",\"after\":[{read},10],\"value\":\"ere\""));
     let last = clients.trace.explanation().2.pop();
     assert_eq!(last.as_deref(), Some("Client 1 gets \"long\"ere for x"));
 }
@@ -242,10 +248,10 @@ fn decodes_prefix_compressed_values() {
 fn ignores_keys_with_unknown_values() {
     let mut clients = Clients::default();
     clients.write(1, "Put", "a");
-    let ask = clients.ask(2, "Put", "");
-    clients.answer(ask, ",\"value\":null");
-    let ask = clients.ask(2, "Get", "");
-    clients.answer(ask, ",\"value\":null");
+    let id = clients.invoke(2, "Put", "");
+    clients.respond(id, ",\"value\":null");
+    let id = clients.invoke(2, "Get", "");
+    clients.respond(id, ",\"value\":null");
     clients.get(1, "never written");
     clients.assert_no_violation();
     // Malformed lines are ignored.
@@ -254,7 +260,7 @@ fn ignores_keys_with_unknown_values() {
         "\"ask\":7",
         "\"answer\":1,\"after\":[1],\"value\":\"\"",
     ] {
-        clients.trace.line(wrong);
+        clients.trace.emit(wrong);
     }
     clients.assert_no_violation();
 }
@@ -262,7 +268,7 @@ fn ignores_keys_with_unknown_values() {
 #[test]
 fn new_cluster_resets_client_history() {
     let mut clients = Clients {
-        trace: cluster(3),
+        trace: new_cluster(3),
         ..Clients::default()
     };
     clients.trace.elect(0, &[1, 2]);
@@ -287,16 +293,16 @@ fn new_cluster_resets_client_history() {
 #[test]
 fn truncated_history_is_not_a_violation() {
     let mut clients = Clients {
-        trace: cluster(3),
+        trace: new_cluster(3),
         ..Clients::default()
     };
     clients.write(1, "Put", "a");
     clients.write(1, "Put", "a");
     for _ in 2..50_000 {
-        clients.ask(2, "Put", ",\"value\":\"b\"");
+        clients.invoke(2, "Put", ",\"value\":\"b\"");
     }
     // This request exceeds the limit and is dropped.
-    clients.ask(1, "Put", ",\"value\":\"c\"");
+    clients.invoke(1, "Put", ",\"value\":\"c\"");
     for id in 0..3 {
         clients.trace.restart(id, |_| {});
     }
@@ -307,30 +313,35 @@ fn truncated_history_is_not_a_violation() {
 #[test]
 fn pending_request_survives_early_restart() {
     let mut clients = Clients {
-        trace: cluster(3),
+        trace: new_cluster(3),
         ..Clients::default()
     };
-    let early = clients.ask(1, "Append", ",\"value\":\"a\"");
+    let early = clients.invoke(1, "Append", ",\"value\":\"a\"");
     for id in 0..3 {
         clients.trace.restart(id, |_| {});
     }
     clients.trace.elect(0, &[1, 2]);
     clients.trace.replicate(0, &[1, 2]);
-    clients.answer(early, "");
+    clients.respond(early, "");
     clients.get(2, "a");
     clients.assert_no_violation();
     clients.trace.restart(1, |_| {});
     clients.get(2, "");
-    assert!(clients.broken().is_some(), "the data are gone");
+    assert!(
+        clients.violation().is_some(),
+        "lost data should be reported"
+    );
 }
 
 #[test]
 fn scan_missing_a_value_reports_key() {
     let mut clients = Clients::default();
     clients.write(1, "Put", "a");
-    let scan = clients.ask(2, "Scan", "");
-    clients.answer(scan, "");
-    let broken = clients.broken().expect("a wrong answer");
-    assert_eq!(en(&broken.title()), "A scan misses an earlier put to x");
-    assert_eq!(broken.moments.len(), 2);
+    let scan = clients.invoke(2, "Scan", "");
+    clients.respond(scan, "");
+    let violation = clients
+        .violation()
+        .expect("expected a linearizability violation");
+    assert_eq!(en(&violation.title()), "A scan misses an earlier put to x");
+    assert_eq!(violation.moments.len(), 2);
 }

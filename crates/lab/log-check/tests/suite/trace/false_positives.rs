@@ -1,10 +1,10 @@
 //! False positive tests: every trace here can come from a correct implementation.
 
-use super::support::{Trace, check_trace, cluster};
+use super::support::{Trace, check_trace, new_cluster};
 
 /// Returns a trace in which S0 is leader of term 1 and two entries are committed.
-fn working() -> Trace {
-    let mut trace = cluster(3);
+fn healthy_trace() -> Trace {
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
@@ -13,11 +13,11 @@ fn working() -> Trace {
 
 #[test]
 fn allows_correct_run_with_crashes() {
-    let mut trace = working();
+    let mut trace = healthy_trace();
     trace.restart(1, |_| {});
     trace.append(0, 1);
     trace.elect(2, &[1]);
-    trace.ask(2, 0, true);
+    trace.request_vote(2, 0, true);
     trace.replicate(2, &[0, 1]);
     trace.restart(2, |_| {});
     trace.elect(1, &[0, 2]);
@@ -32,7 +32,7 @@ fn allows_correct_run_with_crashes() {
 
 #[test]
 fn allows_stopped_server_to_keep_running() {
-    let mut trace = working();
+    let mut trace = healthy_trace();
     let old = trace.servers[1].clone();
     trace.restart(1, |_| {});
     // The old incarnation's goroutines are still running and start an election.
@@ -46,12 +46,12 @@ fn allows_stopped_server_to_keep_running() {
 
 #[test]
 fn allows_losing_unacknowledged_state_in_crash() {
-    let mut trace = working();
+    let mut trace = healthy_trace();
     trace.campaign(2);
     trace.restart(2, |server| (server.term, server.vote) = (1, 0));
     // A response that was never delivered is not binding either.
     trace.campaign(0);
-    trace.ask_only(0, 1);
+    trace.send_vote_request(0, 1);
     trace.set(1, ("raft.go:187", "RequestVote"), |server| {
         (server.term, server.vote) = (2, 0);
     });
@@ -61,54 +61,54 @@ fn allows_losing_unacknowledged_state_in_crash() {
 
 #[test]
 fn allows_vote_cleared_before_crash() {
-    let mut trace = working();
-    let rpc = trace.append_only(0, 1, 0);
+    let mut trace = healthy_trace();
+    let rpc = trace.send_append(0, 1, 0);
     trace.set(1, ("raft.go:240", "AppendEntries"), |server| {
         server.vote = -1;
     });
-    trace.answer(rpc, "\"Term\":1,\"Success\":true");
+    trace.respond(rpc, "\"Term\":1,\"Success\":true");
     trace.restart(1, |_| {});
     trace.assert_no_violation();
 }
 
 #[test]
 fn allows_vote_cleared_while_response_in_flight() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.campaign(0);
-    let late = trace.ask_only(0, 1);
+    let late = trace.send_vote_request(0, 1);
     trace.set(1, ("raft.go:187", "RequestVote"), |server| {
         (server.term, server.vote) = (1, 0);
     });
-    trace.line(&format!("\"rpc\":{late},\"is\":\"answered\""));
-    trace.ask(0, 2, true);
-    trace.win(0);
-    let heartbeat = trace.append_only(0, 1, 0);
+    trace.emit(&format!("\"rpc\":{late},\"is\":\"answered\""));
+    trace.request_vote(0, 2, true);
+    trace.become_leader(0);
+    let heartbeat = trace.send_append(0, 1, 0);
     trace.set(1, ("raft.go:240", "AppendEntries"), |server| {
         server.vote = -1;
     });
-    trace.answer(heartbeat, "\"Term\":1,\"Success\":true");
+    trace.respond(heartbeat, "\"Term\":1,\"Success\":true");
     let reply = "\"reply\":{\"Term\":1,\"VoteGranted\":true}";
-    trace.line(&format!("\"rpc\":{late},\"is\":\"back\",{reply}"));
+    trace.emit(&format!("\"rpc\":{late},\"is\":\"back\",{reply}"));
     trace.restart(1, |_| {});
     trace.assert_no_violation();
 }
 
 #[test]
 fn allows_heartbeat_to_store_leader_as_vote() {
-    let mut trace = cluster(5);
+    let mut trace = new_cluster(5);
     trace.campaign(4);
-    trace.ask(4, 3, true);
+    trace.request_vote(4, 3, true);
     trace.campaign(0);
-    trace.ask(0, 3, false);
-    trace.ask(0, 1, true);
-    trace.ask(0, 2, true);
-    trace.win(0);
+    trace.request_vote(0, 3, false);
+    trace.request_vote(0, 1, true);
+    trace.request_vote(0, 2, true);
+    trace.become_leader(0);
     trace.append(0, 1);
-    let rpc = trace.append_only(0, 3, 0);
+    let rpc = trace.send_append(0, 3, 0);
     trace.set(3, ("raft.go:241", "AppendEntries"), |server| {
         server.vote = 0;
     });
-    trace.answer(rpc, "\"Term\":1,\"Success\":true");
+    trace.respond(rpc, "\"Term\":1,\"Success\":true");
     trace.wait(10);
     trace.assert_no_violation();
 }
@@ -116,23 +116,23 @@ fn allows_heartbeat_to_store_leader_as_vote() {
 #[test]
 fn ignores_partial_state_updates() {
     // Without a lock, raftkit observes the new term with the old role.
-    let mut trace = working();
+    let mut trace = healthy_trace();
     trace.campaign(1);
-    trace.ask(1, 2, true);
+    trace.request_vote(1, 2, true);
     trace.set(0, ("raft.go:180", "RequestVote"), |server| server.term = 2);
     trace.set(0, ("raft.go:181", "RequestVote"), |server| {
         server.leads = false;
     });
-    trace.win(1);
+    trace.become_leader(1);
     trace.append(1, 0);
     trace.append(1, 2);
     // The vote is updated before the term.
     trace.wait(10);
     trace.campaign(0);
-    let rpc = trace.ask_only(0, 2);
+    let rpc = trace.send_vote_request(0, 2);
     trace.set(2, ("raft.go:187", "RequestVote"), |server| server.vote = 0);
     trace.set(2, ("raft.go:188", "RequestVote"), |server| server.term = 3);
-    trace.answer(rpc, "\"Term\":3,\"VoteGranted\":true");
+    trace.respond(rpc, "\"Term\":3,\"VoteGranted\":true");
     // The log is truncated and immediately restored.
     trace.wait(10);
     trace.set(2, ("raft.go:250", "AppendEntries"), |server| {
@@ -146,7 +146,7 @@ fn ignores_partial_state_updates() {
 
 #[test]
 fn allows_one_based_vote_encoding() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     for id in 0..3 {
         trace.set(id, ("raft.go:1", "Make"), |server| server.vote = 0);
     }
@@ -154,16 +154,16 @@ fn allows_one_based_vote_encoding() {
         trace.set(candidate, ("raft.go:210", "startElection"), |server| {
             (server.term, server.vote, server.leads) = (term, candidate as i64 + 1, false);
         });
-        let rpc = trace.ask_only(candidate, voter);
+        let rpc = trace.send_vote_request(candidate, voter);
         trace.set(voter, ("raft.go:180", "RequestVote"), |server| {
             (server.term, server.vote, server.leads) = (term, 0, false);
         });
         trace.set(voter, ("raft.go:187", "RequestVote"), |server| {
             server.vote = candidate as i64 + 1;
         });
-        trace.answer(rpc, "\"VoteGranted\":true");
-        trace.win(candidate);
-        trace.append_only(candidate, voter, 0);
+        trace.respond(rpc, "\"VoteGranted\":true");
+        trace.become_leader(candidate);
+        trace.send_append(candidate, voter, 0);
         trace.wait(10);
     }
     trace.assert_no_violation();
@@ -171,24 +171,24 @@ fn allows_one_based_vote_encoding() {
 
 #[test]
 fn delayed_request_does_not_imply_self_vote() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     // Candidates do not record their own vote.
     for id in [2, 1] {
         trace.set(id, ("raft.go:269", "isAlive"), |server| server.term = 1);
     }
-    let late = trace.ask_only(2, 1);
-    trace.ask(2, 0, true);
-    trace.win(2);
+    let late = trace.send_vote_request(2, 1);
+    trace.request_vote(2, 0, true);
+    trace.become_leader(2);
     trace.append(2, 1);
     trace.set(1, ("requestvote.go:59", "RequestVote"), |server| {
         server.vote = 2;
     });
-    trace.answer(late, "\"Term\":1,\"VoteGranted\":true");
+    trace.respond(late, "\"Term\":1,\"VoteGranted\":true");
     // The vote for S2 must not be mistaken for a one-based self-vote of S1.
-    trace.ask(1, 2, false);
+    trace.request_vote(1, 2, false);
     trace.set(1, ("raft.go:269", "isAlive"), |server| server.term = 2);
-    trace.ask(1, 0, true);
-    trace.win(1);
+    trace.request_vote(1, 0, true);
+    trace.become_leader(1);
     trace.append(1, 0);
     trace.wait(10);
     trace.assert_no_violation();
@@ -196,12 +196,12 @@ fn delayed_request_does_not_imply_self_vote() {
 
 #[test]
 fn allows_lost_vote_if_voting_only_in_new_terms() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.campaign(0);
-    trace.ask(0, 1, true);
-    let life = trace.servers[1].life;
-    trace.line(&format!(
-        "\"saved\":1,\"life\":{life},\"term\":1,\"vote\":0,\"last\":0,\"of\":0"
+    trace.request_vote(0, 1, true);
+    let incarnation = trace.servers[1].incarnation;
+    trace.emit(&format!(
+        "\"saved\":1,\"life\":{incarnation},\"term\":1,\"vote\":0,\"last\":0,\"of\":0"
     ));
     trace.restart(1, |server| server.vote = -1);
     trace.assert_no_violation();
@@ -210,14 +210,14 @@ fn allows_lost_vote_if_voting_only_in_new_terms() {
 #[test]
 fn allows_counting_stale_snapshot_response() {
     // A snapshot only contains committed entries, which are never lost.
-    let mut trace = working();
+    let mut trace = healthy_trace();
     let args = "\"Term\":1,\"LastIncludedIndex\":1";
     let late = trace.send((0, 1), "InstallSnapshot", args);
     trace.elect(0, &[1, 2]);
-    trace.answer(late, "\"Term\":1");
-    let life = trace.servers[0].life;
-    trace.line(&format!(
-        "\"counted\":1,\"of\":1,\"by\":0,\"life\":{life},\"term\":2,\"match\":1,\
+    trace.respond(late, "\"Term\":1");
+    let incarnation = trace.servers[0].incarnation;
+    trace.emit(&format!(
+        "\"counted\":1,\"of\":1,\"by\":0,\"life\":{incarnation},\"term\":2,\"match\":1,\
         \"at\":\"raft.go:320\",\"in\":\"sendSnapshot\""
     ));
     trace.wait(10);
@@ -226,58 +226,58 @@ fn allows_counting_stale_snapshot_response() {
 
 #[test]
 fn allows_stale_match_index_within_snapshot() {
-    let mut trace = working();
+    let mut trace = healthy_trace();
     trace.set(0, ("raft.go:400", "Snapshot"), |server| server.snapshot = 1);
-    let ignored = trace.append_only(0, 1, 2);
+    let ignored = trace.send_append(0, 1, 2);
     trace.elect(0, &[1, 2]);
-    trace.answer(ignored, "\"Term\":1,\"Success\":true");
-    let life = trace.servers[0].life;
-    trace.line(&format!(
-        "\"counted\":1,\"of\":1,\"by\":0,\"life\":{life},\"term\":2,\"match\":1"
+    trace.respond(ignored, "\"Term\":1,\"Success\":true");
+    let incarnation = trace.servers[0].incarnation;
+    trace.emit(&format!(
+        "\"counted\":1,\"of\":1,\"by\":0,\"life\":{incarnation},\"term\":2,\"match\":1"
     ));
     trace.assert_no_violation();
 }
 
 #[test]
 fn allows_voter_term_change_before_response_arrives() {
-    let mut trace = cluster(5);
+    let mut trace = new_cluster(5);
     trace.campaign(4);
-    trace.ask(4, 0, true);
-    let late = trace.ask_only(4, 3);
+    trace.request_vote(4, 0, true);
+    let late = trace.send_vote_request(4, 3);
     trace.set(3, ("raft.go:442", "RequestVote"), |server| {
         (server.term, server.vote) = (1, 4);
     });
-    trace.line(&format!("\"rpc\":{late},\"is\":\"answered\""));
+    trace.emit(&format!("\"rpc\":{late},\"is\":\"answered\""));
     // The vote field still holds the old vote.
     trace.set(3, ("raft.go:453", "RequestVote"), |server| server.term = 2);
     let reply = "\"reply\":{\"Term\":1,\"VoteGranted\":true}";
-    trace.line(&format!("\"rpc\":{late},\"is\":\"back\",{reply}"));
-    trace.win(4);
-    trace.append_only(4, 0, 0);
+    trace.emit(&format!("\"rpc\":{late},\"is\":\"back\",{reply}"));
+    trace.become_leader(4);
+    trace.send_append(4, 0, 0);
     trace.wait(10);
     trace.assert_no_violation();
 }
 
 #[test]
 fn allows_rejected_candidate_in_vote_field() {
-    let mut trace = cluster(5);
+    let mut trace = new_cluster(5);
     trace.campaign(0);
     trace.campaign(1);
-    let rpc = trace.ask_only(0, 3);
+    let rpc = trace.send_vote_request(0, 3);
     trace.set(3, ("raft.go:187", "RequestVote"), |server| {
         (server.term, server.vote) = (1, 0);
     });
-    trace.answer(rpc, "\"Term\":1,\"VoteGranted\":true");
-    let rpc = trace.ask_only(1, 3);
+    trace.respond(rpc, "\"Term\":1,\"VoteGranted\":true");
+    let rpc = trace.send_vote_request(1, 3);
     trace.set(3, ("raft.go:187", "RequestVote"), |server| server.vote = 1);
-    trace.answer(rpc, "\"Term\":1,\"VoteGranted\":false");
+    trace.respond(rpc, "\"Term\":1,\"VoteGranted\":false");
     trace.wait(10);
     trace.assert_no_violation();
 }
 
 #[test]
 fn ignores_unconfirmed_log_indexes() {
-    let mut trace = working();
+    let mut trace = healthy_trace();
     // After a snapshot, raftkit's indexes can be wrong until a leader reports one.
     trace.set(1, ("raft.go:500", "Snapshot"), |server| server.snapshot = 1);
     trace.set(1, ("raft.go:240", "AppendEntries"), |server| {
@@ -289,16 +289,16 @@ fn ignores_unconfirmed_log_indexes() {
     });
     trace.wait(10);
     trace.assert_no_violation();
-    trace.line("\"shift\":1,\"snapshots\":1");
+    trace.emit("\"shift\":1,\"snapshots\":1");
     trace.wait(10);
     trace.assert_no_violation();
 }
 
 #[test]
 fn groups_and_tests_are_checked_separately() {
-    let mut one = cluster(3);
+    let mut one = new_cluster(3);
     one.elect(0, &[1, 2]);
-    let mut other = cluster(3);
+    let mut other = new_cluster(3);
     other.elect(1, &[0, 2]);
     let lines = other.lines().iter();
     let renamed = lines.map(|line| {
@@ -319,10 +319,10 @@ fn groups_and_tests_are_checked_separately() {
 
 #[test]
 fn delayed_log_states_disable_quorum_check() {
-    let mut trace = working();
-    trace.command(0);
-    let rpc = trace.append_only(0, 1, 2);
-    trace.answer(rpc, "\"Term\":1,\"Success\":true");
+    let mut trace = healthy_trace();
+    trace.propose(0);
+    let rpc = trace.send_append(0, 1, 2);
+    trace.respond(rpc, "\"Term\":1,\"Success\":true");
     trace.set(1, ("raft.go:700", "applier"), |server| server.log.push(1));
     trace.commit(0, 3);
     trace.wait(10);
@@ -331,10 +331,10 @@ fn delayed_log_states_disable_quorum_check() {
 
 #[test]
 fn allows_apply_under_lock_that_commits() {
-    let mut trace = working();
+    let mut trace = healthy_trace();
     trace.apply(0, 1, 100);
     trace.apply(0, 2, 101);
-    trace.command(0);
+    trace.propose(0);
     trace.append(0, 1);
     trace.apply(0, 3, 102);
     trace.commit(0, 3);
@@ -344,7 +344,7 @@ fn allows_apply_under_lock_that_commits() {
 
 #[test]
 fn allows_snapshot_to_skip_entries() {
-    let mut trace = working();
+    let mut trace = healthy_trace();
     trace.apply(0, 1, 100);
     trace.apply(0, 2, 101);
     trace.replicate(0, &[1]);
@@ -358,7 +358,7 @@ fn allows_snapshot_to_skip_entries() {
     trace.set(2, ("raft.go:520", "InstallSnapshot"), |server| {
         (server.log, server.snapshot, server.commit) = (vec![1; 3], 3, 3);
     });
-    trace.answer(rpc, "\"Term\":1");
+    trace.respond(rpc, "\"Term\":1");
     trace.apply(2, 1, 100);
     trace.apply_snapshot(2, 3);
     trace.replicate(0, &[1, 2]);
@@ -370,21 +370,21 @@ fn allows_snapshot_to_skip_entries() {
 
 #[test]
 fn allows_custom_snapshot_apply_message() {
-    let mut trace = working();
+    let mut trace = healthy_trace();
     (0..3).for_each(|_| trace.replicate(0, &[1, 2]));
     trace.apply(2, 1, 100);
     trace.set(2, ("raft.go:520", "Install"), |server| server.snapshot = 3);
     let mut without = trace.clone();
-    trace.line("\"apply\":2,\"life\":3,\"is\":{\"CommandValid\":false}");
+    trace.emit("\"apply\":2,\"life\":3,\"is\":{\"CommandValid\":false}");
     trace.apply(2, 4, 103);
     trace.assert_no_violation();
     without.apply(2, 4, 103);
-    assert!(without.broken().is_some());
+    assert!(without.violation().is_some());
 }
 
 #[test]
 fn allows_snapshot_relative_commit_index() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     for _ in 0..4 {
         trace.replicate(0, &[1, 2]);
@@ -399,7 +399,7 @@ fn allows_snapshot_relative_commit_index() {
 
 #[test]
 fn allows_leader_to_resume_after_restart() {
-    let mut trace = working();
+    let mut trace = healthy_trace();
     trace.restart(0, |server| server.leads = true);
     trace.append(0, 1);
     trace.append(0, 2);
@@ -408,14 +408,14 @@ fn allows_leader_to_resume_after_restart() {
 
 #[test]
 fn allows_delayed_message_from_former_leader() {
-    let mut trace = working();
+    let mut trace = healthy_trace();
     trace.campaign(1);
-    trace.ask(1, 2, true);
+    trace.request_vote(1, 2, true);
     // raftkit cannot always read the role, so S1 is never reported as leader.
     let server = &trace.servers[1];
-    let (life, term) = (server.life, server.term);
-    trace.line(&format!(
-        "\"id\":1,\"life\":{life},\"term\":{term},\"vote\":1,\"commit\":2,\"last\":2,\
+    let (incarnation, term) = (server.incarnation, server.term);
+    trace.emit(&format!(
+        "\"id\":1,\"life\":{incarnation},\"term\":{term},\"vote\":1,\"commit\":2,\"last\":2,\
          \"log\":[[1,1]]"
     ));
     trace.append(1, 0);
@@ -428,13 +428,13 @@ fn allows_delayed_message_from_former_leader() {
 
 #[test]
 fn allows_inferred_commit_index_at_old_term_entry() {
-    let mut trace = cluster(5);
-    trace.line(r#""kit":{"term":"term","vote":"vote","log":"log"}"#);
+    let mut trace = new_cluster(5);
+    trace.emit(r#""kit":{"term":"term","vote":"vote","log":"log"}"#);
     trace.elect(0, &[1, 2]);
-    trace.command(0);
+    trace.propose(0);
     trace.append(0, 1);
     trace.elect(1, &[2, 3]);
-    trace.command(1);
+    trace.propose(1);
     trace.append(1, 2);
     trace.append(1, 0);
     // The leader commits both entries at once, and its service receives them one at a time.
@@ -443,33 +443,33 @@ fn allows_inferred_commit_index_at_old_term_entry() {
     trace.assert_no_violation();
     // raftkit corrects the index after learning where a snapshot ends.
     trace.wait(1).commit(1, 1);
-    trace.wait(1).command(1);
+    trace.wait(1).propose(1);
     trace.assert_no_violation();
 }
 
 #[test]
 fn unreadable_log_invalidates_previous_log() {
-    let mut trace = working();
-    trace.command(0);
+    let mut trace = healthy_trace();
+    trace.propose(0);
     // S1 has received an entry from term 2, and raftkit miscounts its log.
-    let life = trace.servers[1].life;
-    trace.line(&format!(
-        "\"id\":1,\"life\":{life},\"term\":3,\"vote\":1,\"leads\":false,\"last\":2,\
+    let incarnation = trace.servers[1].incarnation;
+    trace.emit(&format!(
+        "\"id\":1,\"life\":{incarnation},\"term\":3,\"vote\":1,\"leads\":false,\"last\":2,\
          \"log\":[[-1,1],[2,2]]"
     ));
     (trace.servers[1].term, trace.servers[1].log) = (3, vec![1, 1, 2]);
-    trace.ask(1, 0, true);
+    trace.request_vote(1, 0, true);
     trace.assert_no_violation();
 }
 
 #[test]
 fn allows_resuming_from_persisted_applied_index() {
-    let mut trace = working();
+    let mut trace = healthy_trace();
     trace.apply(1, 1, 101);
     trace.kill(1);
-    trace.servers[1].life = 9;
-    trace.line(r#""start":1,"life":9,"of":3"#);
-    trace.line(r#""id":1,"life":9,"term":1,"commit":2,"applied":1,"last":2,"log":[[1,1]]"#);
+    trace.servers[1].incarnation = 9;
+    trace.emit(r#""start":1,"life":9,"of":3"#);
+    trace.emit(r#""id":1,"life":9,"term":1,"commit":2,"applied":1,"last":2,"log":[[1,1]]"#);
     trace.wait(10).apply(1, 2, 102);
     trace.assert_no_violation();
     // In newer testers, the service loses its state on restart.
@@ -482,42 +482,42 @@ fn allows_resuming_from_persisted_applied_index() {
 
 #[test]
 fn allows_timer_reset_for_chosen_candidate() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.campaign(1);
-    trace.ask(1, 2, true);
-    let again = trace.ask_only(1, 2);
-    let life = trace.servers[2].life;
-    trace.line(&format!(
-        "\"timer\":2,\"life\":{life},\"at\":\"raft.go:142\",\"in\":\"RequestVote\""
+    trace.request_vote(1, 2, true);
+    let again = trace.send_vote_request(1, 2);
+    let incarnation = trace.servers[2].incarnation;
+    trace.emit(&format!(
+        "\"timer\":2,\"life\":{incarnation},\"at\":\"raft.go:142\",\"in\":\"RequestVote\""
     ));
-    trace.answer(again, "\"Term\":1,\"VoteGranted\":false");
+    trace.respond(again, "\"Term\":1,\"VoteGranted\":false");
     trace.assert_no_violation();
 }
 
 #[test]
 fn allows_old_term_commit_if_on_all_servers() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
-    trace.command(0);
+    trace.propose(0);
     trace.append(0, 1);
     trace.elect(1, &[2]);
     trace.append(1, 2);
     trace.commit(1, 1);
-    trace.command(1);
+    trace.propose(1);
     trace.wait(10).append(1, 2);
     trace.assert_no_violation();
 }
 
 #[test]
 fn pre_vote_is_not_a_self_vote() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.campaign(1);
     // The handler delegates to an event loop, so S0 appears to set this vote on its own.
-    let request = trace.ask_only(1, 0);
+    let request = trace.send_vote_request(1, 0);
     trace.set(0, ("raft.go:293", "loop"), |server| {
         (server.term, server.vote) = (1, 1);
     });
-    trace.answer(request, "\"Term\":1,\"VoteGranted\":true");
+    trace.respond(request, "\"Term\":1,\"VoteGranted\":true");
     for to in [1, 2] {
         trace.send((0, to), "RequestVote", "\"Term\":1,\"PreVote\":true");
     }
@@ -526,21 +526,21 @@ fn pre_vote_is_not_a_self_vote() {
 
 #[test]
 fn request_without_term_uses_term_of_vote() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.campaign(1);
     let request = trace.send((1, 0), "RequestVote", "\"Epoch\":1");
     trace.set(0, ("raft.go:187", "RequestVote"), |server| {
         (server.term, server.vote) = (1, 1);
     });
     trace.campaign(0);
-    trace.ask_only(0, 2);
-    trace.answer(request, "\"VoteGranted\":true");
+    trace.send_vote_request(0, 2);
+    trace.respond(request, "\"VoteGranted\":true");
     trace.assert_no_violation();
 }
 
 #[test]
 fn ignores_tester_index_from_previous_incarnation() {
-    let mut trace = working();
+    let mut trace = healthy_trace();
     trace.apply(1, 1, 101);
     trace.apply(1, 2, 102);
     trace.restart(1, |_| {});
@@ -551,13 +551,13 @@ fn ignores_tester_index_from_previous_incarnation() {
 
 #[test]
 fn allows_old_leader_to_overwrite_later_commit() {
-    let mut trace = cluster(5);
+    let mut trace = new_cluster(5);
     trace.elect(1, &[0, 2, 3, 4]);
     trace.replicate(1, &[0, 2, 3, 4]);
-    trace.command(1);
+    trace.propose(1);
     trace.append(1, 0);
     trace.elect(4, &[2, 3]);
-    trace.command(4);
+    trace.propose(4);
     trace.campaign(0);
     trace.elect(0, &[2, 3]);
     trace.replicate(0, &[2, 3]);
@@ -567,12 +567,12 @@ fn allows_old_leader_to_overwrite_later_commit() {
 
 #[test]
 fn restarted_leader_in_vote_field_is_not_a_vote() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.campaign(2);
-    trace.ask_only(2, 0);
+    trace.send_vote_request(2, 0);
     trace.elect(0, &[1]);
-    let lost = trace.ask_only(0, 2);
-    trace.line(&format!(r#""rpc":{lost},"is":"lost""#));
+    let lost = trace.send_vote_request(0, 2);
+    trace.emit(&format!(r#""rpc":{lost},"is":"lost""#));
     trace.restart(0, |_| {});
     trace.set(2, ("raft.go:240", "AppendEntries"), |it| it.vote = 0);
     trace.wait(5).assert_no_violation();
@@ -580,8 +580,8 @@ fn restarted_leader_in_vote_field_is_not_a_vote() {
 
 #[test]
 fn delayed_vote_request_ignores_newer_log() {
-    let mut trace = working();
-    trace.command(0);
+    let mut trace = healthy_trace();
+    trace.propose(0);
     trace.append(0, 1);
     trace.append(0, 2);
     trace.campaign(2);
@@ -594,21 +594,21 @@ fn delayed_vote_request_ignores_newer_log() {
     trace.set(1, ("raft.go:187", "RequestVote"), |it| {
         (it.term, it.vote) = (2, 2);
     });
-    trace.answer(rpc, r#""Term":2,"VoteGranted":true"#);
+    trace.respond(rpc, r#""Term":2,"VoteGranted":true"#);
     trace.assert_no_violation();
 }
 
 #[test]
 fn truncation_is_not_an_unpersisted_entry() {
-    let mut trace = working();
-    trace.command(0);
+    let mut trace = healthy_trace();
+    trace.propose(0);
     trace.append(0, 1);
-    let life = trace.servers[1].life;
-    trace.line(&format!(
-        r#""saved":1,"life":{life},"term":1,"vote":0,"last":3,"of":1"#
+    let incarnation = trace.servers[1].incarnation;
+    trace.emit(&format!(
+        r#""saved":1,"life":{incarnation},"term":1,"vote":0,"last":3,"of":1"#
     ));
-    let rpc = trace.append_only(0, 1, 2);
+    let rpc = trace.send_append(0, 1, 2);
     trace.set(1, ("raft.go:94", "AppendEntries"), |it| it.log.truncate(2));
-    trace.answer(rpc, r#""Term":1,"Success":true"#);
+    trace.respond(rpc, r#""Term":1,"Success":true"#);
     trace.assert_no_violation();
 }

@@ -1,12 +1,12 @@
 //! Tests of descriptions and blamed lines that depend on event order.
 
-use super::support::{Trace, cluster};
+use super::support::{Trace, new_cluster};
 use crate::support::en;
 
 /// Returns a trace in which S0 is leader of term 1, every server has three entries, and S0 has
 /// applied `count` of them.
-fn applied(count: usize) -> Trace {
-    let mut trace = cluster(3);
+fn trace_with_applied(count: usize) -> Trace {
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     for _ in 0..3 {
         trace.replicate(0, &[1, 2]);
@@ -17,37 +17,42 @@ fn applied(count: usize) -> Trace {
     trace
 }
 
-const OLD: &str = "S0 rolls back to a snapshot that ends at 2 after reaching entry 3";
-const TESTER: &str = "server 0 apply out of order, expected index 3, got 4";
+const STALE_SNAPSHOT_TITLE: &str =
+    "S0 rolls back to a snapshot that ends at 2 after reaching entry 3";
+const OUT_OF_ORDER_MESSAGE: &str = "server 0 apply out of order, expected index 3, got 4";
 
 #[test]
 fn snapshot_installed_after_newer_entries_is_stale() {
-    let mut trace = applied(3);
+    let mut trace = trace_with_applied(3);
     trace.wait(5).apply_snapshot(0, 2);
     trace.set(0, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 2);
-    trace.print(TESTER);
+    trace.print(OUT_OF_ORDER_MESSAGE);
     let (title, line, _) = trace.explanation();
-    assert_eq!((title.as_str(), line.as_str()), (OLD, "InstallSnapshot"));
+    assert_eq!(
+        (title.as_str(), line.as_str()),
+        (STALE_SNAPSHOT_TITLE, "InstallSnapshot")
+    );
 }
 
 #[test]
 fn repeated_snapshot_is_stale() {
-    let mut trace = applied(0);
+    let mut trace = trace_with_applied(0);
     trace.set(0, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 2);
     trace.apply_snapshot(0, 2);
     trace.apply(0, 3, 100);
     trace.wait(5).apply_snapshot(0, 2);
-    trace.print(TESTER);
-    assert_eq!(trace.explanation().0, OLD);
+    trace.print(OUT_OF_ORDER_MESSAGE);
+    assert_eq!(trace.explanation().0, STALE_SNAPSHOT_TITLE);
 }
 
 #[test]
 fn entry_after_snapshot_blames_snapshot_handler() {
-    let mut trace = applied(1);
+    let mut trace = trace_with_applied(1);
     let sets_applied = |trace: &mut Trace, line: &str| {
-        let life = trace.servers[0].life;
-        trace.line(&format!(
-            r#""id":0,"life":{life},"term":1,"vote":0,"applied":3,"by":{{"applied":"{line}"}}"#
+        let incarnation = trace.servers[0].incarnation;
+        let by = format!(r#"{{"applied":"{line}"}}"#);
+        trace.emit(&format!(
+            r#""id":0,"life":{incarnation},"term":1,"vote":0,"applied":3,"by":{by}"#
         ));
     };
     sets_applied(&mut trace, "raft.go:520 InstallSnapshot");
@@ -60,7 +65,7 @@ fn entry_after_snapshot_blames_snapshot_handler() {
 
 #[test]
 fn reordered_entry_after_restart_is_not_a_duplicate() {
-    let mut trace = applied(1);
+    let mut trace = trace_with_applied(1);
     trace.restart(0, |it| it.snapshot = 1);
     trace.apply_snapshot(0, 3);
     trace.apply(0, 2, 100);
@@ -74,12 +79,12 @@ fn reordered_entry_after_restart_is_not_a_duplicate() {
 
 #[test]
 fn append_lowering_commit_is_not_a_stale_snapshot() {
-    let mut trace = applied(0);
+    let mut trace = trace_with_applied(0);
     trace.set(1, ("raft.go:250", "AppendEntries"), |it| it.commit = 3);
     trace.wait(5).apply_snapshot(1, 2);
-    let rpc = trace.append_only(0, 1, 3);
+    let rpc = trace.send_append(0, 1, 3);
     trace.set(1, ("raft.go:250", "AppendEntries"), |it| it.commit = 2);
-    trace.answer(rpc, r#""Term":1,"Success":true"#);
+    trace.respond(rpc, r#""Term":1,"Success":true"#);
     assert_eq!(
         trace.explanation().0,
         "the commit index of S1 decreases from 3 to 2"
@@ -88,7 +93,7 @@ fn append_lowering_commit_is_not_a_stale_snapshot() {
 
 #[test]
 fn delayed_snapshot_delivery_is_not_stale() {
-    let mut trace = applied(0);
+    let mut trace = trace_with_applied(0);
     trace.set(1, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 2);
     trace.wait(5).apply_snapshot(1, 2);
     trace.set(1, ("raft.go:865", "applier"), |it| it.commit = 2);
@@ -100,40 +105,42 @@ fn delayed_snapshot_delivery_is_not_stale() {
 
 #[test]
 fn rejected_candidate_stored_later_is_not_a_vote() {
-    let mut trace = cluster(5);
+    let mut trace = new_cluster(5);
     trace.campaign(0);
-    trace.ask(0, 2, true);
+    trace.request_vote(0, 2, true);
     trace.campaign(1);
-    trace.ask(1, 0, false);
+    trace.request_vote(1, 0, false);
     trace.set(0, ("raft.go:177", "setVotedFor"), |it| it.vote = 1);
     trace.assert_no_violation();
 }
 
 #[test]
 fn reordered_vote_responses_keep_vote_order() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.campaign(0);
     trace.campaign(2);
-    let slow = trace.ask_only(0, 1);
+    let slow = trace.send_vote_request(0, 1);
     trace.set(1, ("raft.go:187", "RequestVote"), |it| {
         (it.term, it.vote) = (1, 0);
     });
-    trace.line(&format!(r#""rpc":{slow},"is":"answered""#));
-    trace.ask(2, 1, true);
-    trace.line(&format!(
+    trace.emit(&format!(r#""rpc":{slow},"is":"answered""#));
+    trace.request_vote(2, 1, true);
+    trace.emit(&format!(
         r#""rpc":{slow},"is":"back","reply":{{"Term":1,"VoteGranted":true}}"#
     ));
     let title = "S1 votes twice in term 1: for S0, then for S2";
     assert_eq!(trace.explanation().0, title);
-    let advice = en(&trace.broken().expect("a rule").advice());
+    let advice = en(&trace.violation().expect("expected a violation").advice());
     assert!(advice.starts_with("Grant a vote only if you"), "{advice}");
 }
 
 #[test]
 fn unrestored_term_takes_precedence_over_vote() {
-    let mut trace = applied(0);
-    let life = trace.servers[1].life;
-    trace.line(&format!(r#""saved":1,"life":{life},"term":1,"vote":0"#));
+    let mut trace = trace_with_applied(0);
+    let incarnation = trace.servers[1].incarnation;
+    trace.emit(&format!(
+        r#""saved":1,"life":{incarnation},"term":1,"vote":0"#
+    ));
     trace.restart(1, |it| it.term = 0);
     let (title, line, _) = trace.explanation();
     let expected = "S1 persisted its state in term 1 but restarts in term 0";
@@ -142,8 +149,8 @@ fn unrestored_term_takes_precedence_over_vote() {
 
 #[test]
 fn non_leader_is_not_described_as_deposed() {
-    let mut trace = applied(0);
-    trace.wait(5).append_only(1, 2, 3);
+    let mut trace = trace_with_applied(0);
+    trace.wait(5).send_append(1, 2, 3);
     trace.set(1, ("raft.go:100", "ticker"), |it| it.term = 2);
     let (_, _, moments) = trace.explanation();
     let expected = [
@@ -155,32 +162,32 @@ fn non_leader_is_not_described_as_deposed() {
 
 #[test]
 fn blames_only_follower_that_lost_entry() {
-    let mut trace = cluster(5);
+    let mut trace = new_cluster(5);
     trace.elect(0, &[1, 2, 3, 4]);
     trace.replicate(0, &[1, 2, 3, 4]);
     trace.elect(4, &[0, 1, 2, 3]);
     trace.elect(0, &[1, 2, 3]);
-    trace.command(0);
+    trace.propose(0);
     trace.append(0, 1);
     trace.append(0, 2);
-    let rpc = trace.append_only(0, 1, 1);
+    let rpc = trace.send_append(0, 1, 1);
     trace.set(1, ("raft.go:94", "AppendEntries"), |it| it.log.truncate(1));
-    trace.answer(rpc, r#""Term":3,"Success":true"#);
+    trace.respond(rpc, r#""Term":3,"Success":true"#);
     // The old leader has conflicting entries there, and S2 keeps its copy.
-    (0..2).for_each(|_| trace.command(4));
-    trace.command(0);
+    (0..2).for_each(|_| trace.propose(4));
+    trace.propose(0);
     trace.append(0, 2);
     trace.commit(0, 2);
     trace.restart(1, |_| {});
     let (_, line, moments) = trace.explanation();
     assert_eq!((&*line, moments.len()), ("raft.go:94 AppendEntries", 2));
-    let advice = en(&trace.broken().expect("a rule").advice());
+    let advice = en(&trace.violation().expect("expected a violation").advice());
     assert!(advice.starts_with("Truncate the log only"), "{advice}");
 }
 
 #[test]
 fn term_decrease_blames_term_assignment() {
-    let mut trace = applied(0);
+    let mut trace = trace_with_applied(0);
     trace.set(1, ("raft.go:100", "ticker"), |it| it.term = 5);
     trace.wait(5);
     trace.set(1, ("raft.go:643", "AppendEntries"), |it| it.term = 4);
@@ -190,7 +197,7 @@ fn term_decrease_blames_term_assignment() {
 
 #[test]
 fn term_starting_twice_blames_later_append() {
-    let mut trace = applied(0);
+    let mut trace = trace_with_applied(0);
     trace.set(2, ("raft.go:100", "ticker"), |it| it.term = 3);
     trace.set(2, ("raft.go:660", "AppendEntries"), |it| it.log.push(2));
     trace.wait(5);
@@ -204,25 +211,25 @@ fn term_starting_twice_blames_later_append() {
 
 #[test]
 fn reports_truncation_even_if_server_leads_later() {
-    let mut trace = applied(0);
-    let rpc = trace.append_only(0, 1, 1);
+    let mut trace = trace_with_applied(0);
+    let rpc = trace.send_append(0, 1, 1);
     trace.set(1, ("raft.go:94", "AppendEntries"), |it| it.log.truncate(1));
-    trace.answer(rpc, r#""Term":1,"Success":true"#);
+    trace.respond(rpc, r#""Term":1,"Success":true"#);
     trace.wait(5).campaign(1);
-    trace.win(1);
+    trace.become_leader(1);
     assert_eq!(trace.explanation().1, "raft.go:94 AppendEntries");
 }
 
 #[test]
 fn repaired_truncation_is_not_blamed_for_commit() {
-    let mut trace = cluster(5);
+    let mut trace = new_cluster(5);
     trace.elect(0, &[1, 2, 3, 4]);
     trace.replicate(0, &[1, 2, 3, 4]);
-    trace.command(0);
+    trace.propose(0);
     trace.append(0, 1);
-    let rpc = trace.append_only(0, 1, 1);
+    let rpc = trace.send_append(0, 1, 1);
     trace.set(1, ("raft.go:94", "AppendEntries"), |it| it.log.truncate(1));
-    trace.answer(rpc, r#""Term":1,"Success":true"#);
+    trace.respond(rpc, r#""Term":1,"Success":true"#);
     trace.append(0, 1);
     trace.commit(0, 2);
     assert_eq!(trace.explanation().1, "raft.go:350 advanceCommit");
@@ -230,7 +237,7 @@ fn repaired_truncation_is_not_blamed_for_commit() {
 
 #[test]
 fn reordered_snapshots_blame_snapshot_handler() {
-    let mut trace = applied(0);
+    let mut trace = trace_with_applied(0);
     trace.set(1, ("raft.go:520", "InstallSnapshot"), |it| it.snapshot = 3);
     trace.send((0, 1), "InstallSnapshot", r#""Term":1"#);
     trace.apply_snapshot(1, 3);
@@ -238,35 +245,38 @@ fn reordered_snapshots_blame_snapshot_handler() {
     trace.apply(1, 4, 100);
     trace.print("server 1 apply out of order, expected index 3, got 4");
     let moments = [3, 2].map(|index| format!("S1 applies a snapshot that ends at {index}"));
-    let (title, handler) = (OLD.replace("S0", "S1"), "InstallSnapshot".to_owned());
+    let (title, handler) = (
+        STALE_SNAPSHOT_TITLE.replace("S0", "S1"),
+        "InstallSnapshot".to_owned(),
+    );
     assert_eq!(trace.explanation(), (title, handler, moments.into()));
 }
 
 #[test]
 fn accepted_stale_snapshot_does_not_mask_another() {
-    let mut trace = applied(3);
+    let mut trace = trace_with_applied(3);
     (1..=3).for_each(|index| trace.apply(1, index, 100));
     trace.apply_snapshot(1, 2);
     trace.apply(1, 3, 100);
     trace.apply_snapshot(0, 2);
     trace.apply(0, 4, 100);
-    trace.print(TESTER);
-    assert_eq!(trace.explanation().0, OLD);
+    trace.print(OUT_OF_ORDER_MESSAGE);
+    assert_eq!(trace.explanation().0, STALE_SNAPSHOT_TITLE);
 }
 
 #[test]
 fn unrecorded_votes_are_listed_in_send_order() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     let granted = r#""Term":1,"VoteGranted":true"#;
     trace.campaign(0);
     trace.campaign(2);
-    let slow = trace.ask_only(0, 1);
+    let slow = trace.send_vote_request(0, 1);
     trace.set(1, ("raft.go:180", "RequestVote"), |it| it.term = 1);
-    trace.line(&format!(r#""rpc":{slow},"is":"answered""#));
+    trace.emit(&format!(r#""rpc":{slow},"is":"answered""#));
     trace.set(1, ("raft.go:240", "AppendEntries"), |it| it.log.push(1));
-    let quick = trace.wait(5).ask_only(2, 1);
-    trace.answer(quick, granted);
-    trace.line(&format!(
+    let quick = trace.wait(5).send_vote_request(2, 1);
+    trace.respond(quick, granted);
+    trace.emit(&format!(
         r#""rpc":{slow},"is":"back","reply":{{{granted}}}"#
     ));
     assert_eq!(
@@ -277,13 +287,13 @@ fn unrecorded_votes_are_listed_in_send_order() {
 
 #[test]
 fn leader_voting_for_another_blames_vote() {
-    let mut trace = cluster(5);
+    let mut trace = new_cluster(5);
     trace.set(0, ("raft.go:210", "startElection"), |it| it.term = 1);
     trace.campaign(4);
-    (1..=2).for_each(|voter| trace.ask(0, voter, true));
-    trace.win(0);
+    (1..=2).for_each(|voter| trace.request_vote(0, voter, true));
+    trace.become_leader(0);
     trace.append(0, 1);
-    trace.ask(4, 0, true);
+    trace.request_vote(4, 0, true);
     let (_, line, moments) = trace.explanation();
     assert_eq!(line, "raft.go:187 RequestVote");
     assert_eq!(moments, ["S0 is leader in term 1", "S0 votes for S4"]);
@@ -291,11 +301,11 @@ fn leader_voting_for_another_blames_vote() {
 
 #[test]
 fn shared_commit_and_applied_field_blames_commit() {
-    let mut trace = applied(0);
-    let life = trace.servers[0].life;
+    let mut trace = trace_with_applied(0);
+    let incarnation = trace.servers[0].incarnation;
     for index in [1, 0, 1] {
-        trace.wait(5).line(&format!(
-            "\"id\":0,\"life\":{life},\"term\":1,\"commit\":{index},\"applied\":{index},\
+        trace.wait(5).emit(&format!(
+            "\"id\":0,\"life\":{incarnation},\"term\":1,\"commit\":{index},\"applied\":{index},\
              \"by\":{{\"commit\":\"raft.go:59{index} AppendEntries\"}}"
         ));
         if index == 1 {

@@ -5,29 +5,29 @@ use std::collections::BTreeMap;
 use log_check::Verdict;
 use types::verdict::Invariant;
 
-use super::support::cluster;
+use super::support::new_cluster;
 use crate::support::{en, report};
 
 #[test]
 fn trace_report_has_moments_and_source_lines() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     trace.assert_no_violation();
-    let sound = report(&trace.lines().join("\n"));
-    assert_eq!((sound.verdict, sound.proof), (Verdict::Sound, None));
-    let headline = en(&sound.headline);
-    let judged = headline.strip_prefix("No violations found in what was checked: ");
+    let clean = report(&trace.lines().join("\n"));
+    assert_eq!((clean.verdict, clean.proof), (Verdict::Clean, None));
+    let headline = en(&clean.headline);
+    let checked = headline.strip_prefix("No violations found in what was checked: ");
     assert!(
-        judged.is_some_and(|it| it.starts_with("3 servers, 1 term, ")),
-        "{judged:?}"
+        checked.is_some_and(|it| it.starts_with("3 servers, 1 term, ")),
+        "{checked:?}"
     );
     let failed = trace.lines().join("\n") + "\n--- FAIL: TestPersist12C (4.2s)\n";
-    assert_eq!(report(&failed).verdict, Verdict::Unclear);
+    assert_eq!(report(&failed).verdict, Verdict::Inconclusive);
 
     trace.restart(1, |server| server.vote = -1);
     trace.print("--- PASS: TestPersist12C (4.2s)");
     let report = report(&trace.lines().join("\n"));
-    let proof = report.proof.expect("a broken rule");
+    let proof = report.proof.expect("expected a violation");
     assert_eq!(proof.invariant, Invariant::PersistBeforePromise);
     assert_eq!(
         en(&proof.what),
@@ -48,23 +48,24 @@ fn trace_report_has_moments_and_source_lines() {
 
 #[test]
 fn trace_without_states_has_no_verdict() {
-    let lines = cluster(3).lines().join("\n");
+    let lines = new_cluster(3).lines().join("\n");
     let starts: Vec<_> = lines
         .lines()
         .filter(|line| line.contains("\"start\":"))
         .collect();
     assert_eq!(starts.len(), 3);
-    assert_eq!(report(&starts.join("\n")).verdict, Verdict::Nothing);
+    assert_eq!(report(&starts.join("\n")).verdict, Verdict::NoData);
 }
 
 #[test]
 fn report_does_not_depend_on_key_order() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     trace.restart(1, |server| server.vote = -1);
     let sort_keys = |line: &String| {
-        let fields: BTreeMap<&str, serde_json::Value> = serde_json::from_str(line).expect("JSON");
-        serde_json::to_string(&fields).expect("JSON")
+        let fields: BTreeMap<&str, serde_json::Value> =
+            serde_json::from_str(line).expect("valid JSON");
+        serde_json::to_string(&fields).expect("valid JSON")
     };
     let sorted: Vec<_> = trace.lines().iter().map(sort_keys).collect();
     assert!(!sorted[0].starts_with(r#"{"us""#), "{}", sorted[0]);

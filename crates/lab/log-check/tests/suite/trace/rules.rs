@@ -3,28 +3,28 @@
 use log_check::trace::{Code, TraceChecker};
 use types::verdict::Invariant;
 
-use super::support::{Trace, assert_explanation, cluster};
+use super::support::{Trace, assert_explanation, new_cluster};
 use crate::support::{en, zh};
 
 /// Returns a five-server trace in which a heartbeat from leader S0 clears the vote of S3.
-fn cleared_vote() -> Trace {
-    let mut trace = cluster(5);
+fn cleared_vote_trace() -> Trace {
+    let mut trace = new_cluster(5);
     trace.elect(0, &[1, 3]);
     trace.campaign(4);
     trace.servers[4].term = 1;
-    let rpc = trace.append_only(0, 3, 0);
+    let rpc = trace.send_append(0, 3, 0);
     trace.set(3, ("raft.go:241", "AppendEntries"), |server| {
         server.vote = -1;
     });
-    trace.answer(rpc, "\"Term\":1,\"Success\":true");
+    trace.respond(rpc, "\"Term\":1,\"Success\":true");
     trace
 }
 
 #[test]
 fn cleared_vote_is_reported_after_second_vote() {
-    let mut trace = cleared_vote();
+    let mut trace = cleared_vote_trace();
     trace.assert_no_violation();
-    trace.wait(10).ask(4, 3, true);
+    trace.wait(10).request_vote(4, 3, true);
     trace.wait(10);
     assert_explanation(
         &trace,
@@ -36,36 +36,36 @@ fn cleared_vote_is_reported_after_second_vote() {
             "S3 votes for S4",
         ],
     );
-    let broken = trace.broken().expect("a broken rule");
-    assert_eq!(broken.rule, Invariant::OneVotePerTerm);
-    assert_eq!(en(&broken.kind()), "A server votes twice in one term");
-    assert_eq!(zh(&broken.kind()), "一个节点在同一任期投了两次票");
-    let blamed = broken.blamed().expect("a moment");
+    let violation = trace.violation().expect("expected a violation");
+    assert_eq!(violation.rule, Invariant::OneVotePerTerm);
+    assert_eq!(en(&violation.kind()), "A server votes twice in one term");
+    assert_eq!(zh(&violation.kind()), "一个节点在同一任期投了两次票");
+    let blamed = violation.blamed().expect("expected a blamed moment");
     assert_eq!(en(&blamed.title()), "A heartbeat from S0 clears its vote");
-    let proofs = broken.moments.iter().map(|moment| moment.is_proof);
+    let proofs = violation.moments.iter().map(|moment| moment.is_proof);
     assert_eq!(proofs.collect::<Vec<_>>(), [true, false, true]);
 }
 
 #[test]
 fn blames_vote_cleared_under_granting_lock() {
-    let vote_after_answer = |via: &str| {
-        let mut trace = cluster(5);
+    let vote_after_response = |via: &str| {
+        let mut trace = new_cluster(5);
         trace.campaign(0);
         trace.campaign(4);
-        let rpc = trace.ask_only(0, 3);
+        let rpc = trace.send_vote_request(0, 3);
         trace.servers[3].term = 1;
-        let life = trace.servers[3].life;
-        trace.line(&format!(
-            "\"id\":3,\"life\":{life},\"term\":1,\"vote\":-1,\"leads\":false,\"commit\":0,\
+        let incarnation = trace.servers[3].incarnation;
+        trace.emit(&format!(
+            "\"id\":3,\"life\":{incarnation},\"term\":1,\"vote\":-1,\"leads\":false,\"commit\":0,\
             \"last\":0,\"log\":[],\"at\":\"raft.go:190\",\"in\":\"RequestVote\",\
             \"by\":{{\"term\":\"raft.go:180\",\"vote\":\"raft.go:148\"}},\"via\":{{{via}}}"
         ));
-        trace.answer(rpc, "\"Term\":1,\"VoteGranted\":true");
-        trace.wait(10).ask(4, 3, true);
+        trace.respond(rpc, "\"Term\":1,\"VoteGranted\":true");
+        trace.wait(10).request_vote(4, 3, true);
         trace
     };
     assert_explanation(
-        &vote_after_answer("\"vote\":\"raft.go:188\""),
+        &vote_after_response("\"vote\":\"raft.go:188\""),
         "S3 votes twice in term 1: for S0, then for S4",
         "raft.go:148 ",
         &[
@@ -75,20 +75,20 @@ fn blames_vote_cleared_under_granting_lock() {
         ],
     );
     // Here the vote may have been cleared for the new term, and the new vote never recorded.
-    let unclear = vote_after_answer("").explanation();
+    let unclear = vote_after_response("").explanation();
     assert_eq!(unclear.1, "raft.go:187 RequestVote");
 }
 
 #[test]
 fn missing_step_down_blames_term_change() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     trace.campaign(1);
-    let rpc = trace.ask_only(1, 0);
+    let rpc = trace.send_vote_request(1, 0);
     trace.set(0, ("raft.go:180", "RequestVote"), |server| server.term = 2);
-    trace.answer(rpc, "\"Term\":2,\"VoteGranted\":false");
+    trace.respond(rpc, "\"Term\":2,\"VoteGranted\":false");
     trace.assert_no_violation();
-    trace.append_only(0, 2, 0);
+    trace.send_append(0, 2, 0);
     trace.wait(10);
     assert_explanation(
         &trace,
@@ -103,17 +103,17 @@ fn missing_step_down_blames_term_change() {
 
 #[test]
 fn detects_leader_elected_with_stale_votes() {
-    let mut trace = cluster(5);
+    let mut trace = new_cluster(5);
     trace.campaign(0);
-    trace.ask(0, 1, true);
-    let late = trace.ask_only(0, 2);
+    trace.request_vote(0, 1, true);
+    let late = trace.send_vote_request(0, 2);
     trace.set(2, ("raft.go:187", "RequestVote"), |server| {
         (server.term, server.vote) = (1, 0);
     });
     trace.campaign(0);
-    trace.ask(0, 1, true);
-    trace.answer(late, "\"Term\":1,\"VoteGranted\":true");
-    trace.win(0);
+    trace.request_vote(0, 1, true);
+    trace.respond(late, "\"Term\":1,\"VoteGranted\":true");
+    trace.become_leader(0);
     trace.append(0, 1);
     assert_explanation(
         &trace,
@@ -128,11 +128,11 @@ fn detects_leader_elected_with_stale_votes() {
 
 #[test]
 fn detects_vote_for_outdated_log() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1]);
     trace.campaign(2);
-    trace.ask(2, 1, true);
+    trace.request_vote(2, 1, true);
     assert_explanation(
         &trace,
         "S1 votes for a candidate with an outdated log: it ends at term 0, index 0, but the \
@@ -144,17 +144,17 @@ fn detects_vote_for_outdated_log() {
 
 #[test]
 fn detects_stale_append_truncating_committed_entries() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
-    let late = trace.append_only(0, 2, 0);
+    let late = trace.send_append(0, 2, 0);
     trace.replicate(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
     trace.set(2, ("raft.go:261", "AppendEntries"), |server| {
         server.log.clear();
     });
-    trace.answer(late, "\"Term\":1,\"Success\":true");
+    trace.respond(late, "\"Term\":1,\"Success\":true");
     trace.wait(10);
-    trace.append_only(0, 1, 2);
+    trace.send_append(0, 1, 2);
     assert_explanation(
         &trace,
         "S2 loses entry 1, which it had committed",
@@ -168,15 +168,15 @@ fn detects_stale_append_truncating_committed_entries() {
 
 #[test]
 fn detects_commit_of_old_term_entry() {
-    let mut trace = cluster(5);
+    let mut trace = new_cluster(5);
     trace.elect(0, &[1, 2]);
-    trace.command(0);
+    trace.propose(0);
     trace.append(0, 1);
     trace.elect(1, &[2, 3]);
     trace.append(1, 2);
     trace.commit(1, 1);
     // Another goroutine appends immediately.
-    trace.command(1);
+    trace.propose(1);
     trace.wait(10).append(1, 2);
     let (title, line, _) = trace.explanation();
     assert_eq!(
@@ -188,16 +188,16 @@ fn detects_commit_of_old_term_entry() {
 
 #[test]
 fn commit_without_quorum_blames_lost_entry() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
-    trace.command(0);
-    let late = trace.append_only(0, 1, 1);
+    trace.propose(0);
+    let late = trace.send_append(0, 1, 1);
     trace.append(0, 1);
     trace.set(1, ("raft.go:261", "AppendEntries"), |server| {
         server.log.truncate(1);
     });
-    trace.answer(late, "\"Term\":1,\"Success\":true");
+    trace.respond(late, "\"Term\":1,\"Success\":true");
     trace.commit(0, 2);
     trace.wait(10);
     assert_explanation(
@@ -213,20 +213,20 @@ fn commit_without_quorum_blames_lost_entry() {
 
 #[test]
 fn detects_commit_based_on_stale_response() {
-    let mut trace = cluster(5);
+    let mut trace = new_cluster(5);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1, 2, 3, 4]);
-    trace.command(0);
-    trace.command(0);
-    let late = trace.append_only(0, 1, 1);
+    trace.propose(0);
+    trace.propose(0);
+    let late = trace.send_append(0, 1, 1);
     trace.set(1, ("raft.go:240", "AppendEntries"), |server| {
         server.log = vec![1, 1, 1];
     });
     trace.elect(2, &[3, 4]);
     trace.replicate(2, &[0, 1, 3, 4]);
     trace.elect(0, &[1, 2]);
-    trace.command(0);
-    trace.answer(late, "\"Term\":1,\"Success\":true");
+    trace.propose(0);
+    trace.respond(late, "\"Term\":1,\"Success\":true");
     trace.commit(0, 3);
     trace.wait(10);
     assert_explanation(
@@ -242,7 +242,7 @@ fn detects_commit_based_on_stale_response() {
 
 #[test]
 fn detects_state_lost_in_restart() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     trace.restart(1, |server| server.vote = -1);
     assert_explanation(
@@ -256,7 +256,7 @@ fn detects_state_lost_in_restart() {
         ],
     );
 
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
     trace.restart(1, |server| server.log.clear());
@@ -267,7 +267,7 @@ fn detects_state_lost_in_restart() {
     );
     assert_eq!(line, "raft.go:240 AppendEntries");
 
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1]);
     trace.append(0, 2);
     trace.restart(2, |server| (server.term, server.vote) = (0, -1));
@@ -278,22 +278,22 @@ fn detects_state_lost_in_restart() {
 #[test]
 fn detects_response_before_persist() {
     let saved = |trace: &mut Trace, id: usize, vote: i64, last: u64| {
-        let (life, term) = (trace.servers[id].life, trace.servers[id].term);
+        let (incarnation, term) = (trace.servers[id].incarnation, trace.servers[id].term);
         let of = u64::from(last > 0);
-        trace.line(&format!(
-            "\"saved\":{id},\"life\":{life},\"term\":{term},\"vote\":{vote},\"last\":{last},\
+        trace.emit(&format!(
+            "\"saved\":{id},\"life\":{incarnation},\"term\":{term},\"vote\":{vote},\"last\":{last},\
              \"of\":{of}"
         ));
     };
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.campaign(0);
     trace.servers[1].term = 1;
     saved(&mut trace, 1, -1, 0);
-    trace.ask(0, 1, true);
+    trace.request_vote(0, 1, true);
     // An implementation that only votes in new terms does not need to persist the vote.
     trace.assert_no_violation();
     trace.set(2, ("raft.go:180", "RequestVote"), |server| server.term = 1);
-    trace.ask(0, 2, true);
+    trace.request_vote(0, 2, true);
     trace.wait(10);
     assert_explanation(
         &trace,
@@ -305,10 +305,10 @@ fn detects_response_before_persist() {
         ],
     );
 
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     saved(&mut trace, 1, 0, 0);
-    trace.command(0);
+    trace.propose(0);
     trace.append(0, 1);
     let (title, line, _) = trace.explanation();
     assert_eq!(
@@ -318,22 +318,22 @@ fn detects_response_before_persist() {
     assert_eq!(line, "raft.go:240 AppendEntries");
 
     // Some implementations persist after releasing the lock but before responding.
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     saved(&mut trace, 1, 0, 0);
-    trace.command(0);
-    let rpc = trace.append_only(0, 1, 0);
+    trace.propose(0);
+    let rpc = trace.send_append(0, 1, 0);
     trace.set(1, ("raft.go:240", "AppendEntries"), |server| {
         server.log.push(1);
     });
     saved(&mut trace, 1, 0, 1);
-    trace.answer(rpc, "\"Term\":1,\"Success\":true");
+    trace.respond(rpc, "\"Term\":1,\"Success\":true");
     trace.assert_no_violation();
 }
 
 #[test]
 fn detects_stale_snapshot_install() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     for _ in 0..4 {
         trace.replicate(0, &[1, 2]);
@@ -344,7 +344,7 @@ fn detects_stale_snapshot_install() {
         (server.snapshot, server.commit) = (2, 2);
         server.log.truncate(2);
     });
-    trace.answer(rpc, "\"Term\":1");
+    trace.respond(rpc, "\"Term\":1");
     let (title, line, _) = trace.explanation();
     assert_eq!(
         title,
@@ -356,7 +356,7 @@ fn detects_stale_snapshot_install() {
 #[test]
 fn detects_duplicate_skipped_and_divergent_applies() {
     let applied = || {
-        let mut trace = cluster(3);
+        let mut trace = new_cluster(3);
         trace.elect(0, &[1, 2]);
         trace.replicate(0, &[1, 2]);
         trace.replicate(0, &[1, 2]);
@@ -383,7 +383,7 @@ fn detects_duplicate_skipped_and_divergent_applies() {
 
 #[test]
 fn late_snapshot_delivery_blames_install() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     for _ in 0..3 {
         trace.replicate(0, &[1, 2]);
@@ -396,7 +396,7 @@ fn late_snapshot_delivery_blames_install() {
     trace.set(1, ("raft.go:520", "InstallSnapshot"), |server| {
         server.snapshot = 2;
     });
-    trace.answer(rpc, "\"Term\":1");
+    trace.respond(rpc, "\"Term\":1");
     trace.apply(1, 3, 102);
     trace.apply_snapshot(1, 2);
     trace.assert_no_violation();
@@ -411,16 +411,16 @@ fn late_snapshot_delivery_blames_install() {
 
 /// Emits a state of leader S0 in which source line `line` sets the applied index.
 fn emit_applied(trace: &mut Trace, applied: u64, line: &str) {
-    let life = trace.servers[0].life;
-    trace.line(&format!(
-        "\"id\":0,\"life\":{life},\"term\":1,\"vote\":0,\"leads\":true,\"commit\":2,\
+    let incarnation = trace.servers[0].incarnation;
+    trace.emit(&format!(
+        "\"id\":0,\"life\":{incarnation},\"term\":1,\"vote\":0,\"leads\":true,\"commit\":2,\
         \"applied\":{applied},\"last\":2,\"log\":[[1,1]],\"by\":{{\"applied\":\"{line}\"}}"
     ));
 }
 
 #[test]
 fn blames_applied_decrease_with_entry_in_flight() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
@@ -437,7 +437,7 @@ fn blames_applied_decrease_with_entry_in_flight() {
 #[test]
 fn blames_applied_decrease_undone_under_one_lock() {
     for is_sent_locked in [false, true] {
-        let mut trace = cluster(3);
+        let mut trace = new_cluster(3);
         trace.elect(0, &[1, 2]);
         trace.replicate(0, &[1, 2]);
         trace.replicate(0, &[1, 2]);
@@ -456,7 +456,7 @@ fn blames_applied_decrease_undone_under_one_lock() {
 #[test]
 fn apply_under_lock_is_attributed_by_next_state() {
     for is_first_locked in [false, true] {
-        let mut trace = cluster(3);
+        let mut trace = new_cluster(3);
         trace.elect(0, &[1, 2]);
         trace.replicate(0, &[1, 2]);
         trace.replicate(0, &[1, 2]);
@@ -477,7 +477,7 @@ fn apply_under_lock_is_attributed_by_next_state() {
 
 #[test]
 fn entry_after_snapshot_needs_tester_confirmation() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     for _ in 0..3 {
         trace.replicate(0, &[1, 2]);
@@ -496,7 +496,7 @@ fn entry_after_snapshot_needs_tester_confirmation() {
 
 #[test]
 fn entry_before_snapshot_blames_install() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
     trace.apply(2, 1, 100);
@@ -508,7 +508,7 @@ fn entry_before_snapshot_blames_install() {
     trace.set(2, ("raft.go:520", "InstallSnapshot"), |server| {
         (server.log, server.snapshot, server.commit) = (vec![1; 3], 3, 3);
     });
-    trace.answer(rpc, "\"Term\":1");
+    trace.respond(rpc, "\"Term\":1");
     trace.append(0, 2);
     trace.apply(2, 4, 103);
     assert_explanation(
@@ -524,11 +524,11 @@ fn entry_before_snapshot_blames_install() {
 
 #[test]
 fn detects_append_from_deposed_leader() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
     trace.elect(1, &[0, 2]);
-    trace.append_only(0, 2, 0);
+    trace.send_append(0, 2, 0);
     trace.assert_no_violation();
     trace.wait(10).replicate(1, &[0, 2]);
     let (title, _, moments) = trace.explanation();
@@ -541,7 +541,7 @@ fn detects_append_from_deposed_leader() {
 
 #[test]
 fn detects_entries_modified_before_send() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
     let args = "\"Term\":1,\"PrevLogIndex\":0,\"Entries\":[[1,1],[1,2]]";
@@ -557,12 +557,12 @@ fn detects_entries_modified_before_send() {
 
 #[test]
 fn resolves_function_names_from_sources() {
-    let mut trace = cleared_vote();
-    trace.wait(10).ask(4, 3, true);
-    let mut broken = trace.broken().expect("a broken rule");
+    let mut trace = cleared_vote_trace();
+    trace.wait(10).request_vote(4, 3, true);
+    let mut violation = trace.violation().expect("expected a violation");
     let source = "func (rf *Raft) reset() {\n".to_owned() + &"\n".repeat(300);
-    broken.resolve_locations(&[("raft.go".to_owned(), source)]);
-    let line = broken.line().expect("a line");
+    violation.resolve_locations(&[("raft.go".to_owned(), source)]);
+    let line = violation.line().expect("expected a blamed line");
     assert_eq!((line.line, line.function.as_str()), (241, "reset"));
     assert_eq!(line.callers, Vec::<String>::new());
     assert_ne!(*line, Code::default());
@@ -570,42 +570,42 @@ fn resolves_function_names_from_sources() {
 
 #[test]
 fn malformed_lines_do_not_panic() {
-    let mut trace = cleared_vote();
-    trace.wait(10).ask(4, 3, true);
+    let mut trace = cleared_vote_trace();
+    trace.wait(10).request_vote(4, 3, true);
     let huge = "18446744073709551615";
-    let mut judge = TraceChecker::new();
+    let mut checker = TraceChecker::new();
     for line in trace.lines() {
         for cut in [line.len() / 3, line.len() / 2, line.len() - 1] {
-            judge.read(&line.as_bytes()[..cut]);
+            checker.read(&line.as_bytes()[..cut]);
         }
         for digit in ["0", "1", "3", "4"] {
             for number in [huge, "-1", "63", "64", "null", "[]", "{}"] {
                 let changed = line.replacen(&format!(":{digit}"), &format!(":{number}"), 2);
-                judge.read(changed.as_bytes());
+                checker.read(changed.as_bytes());
             }
         }
-        judge.read(&[b"{\"us\":1,\"rpc\":1,\"x\":".as_slice(), &[b'['; 10_000]].concat());
-        judge.read(line.as_bytes());
+        checker.read(&[b"{\"us\":1,\"rpc\":1,\"x\":".as_slice(), &[b'['; 10_000]].concat());
+        checker.read(line.as_bytes());
     }
     // Any verdict is acceptable.
-    let _ = judge.finish();
+    let _ = checker.finish();
 }
 
 #[test]
 fn decreasing_log_terms_need_confirmation() {
     let rest = |candidate: usize| {
-        let mut trace = cluster(3);
+        let mut trace = new_cluster(3);
         trace.elect(0, &[1, 2]);
         trace.replicate(0, &[1, 2]);
         trace.elect(1, &[0, 2]);
-        trace.command(1);
-        let rpc = trace.append_only(1, 2, 1);
+        trace.propose(1);
+        let rpc = trace.send_append(1, 2, 1);
         trace.set(2, ("raft.go:240", "AppendEntries"), |server| {
             server.log = vec![1, 2, 1, 1];
         });
-        trace.answer(rpc, "\"Term\":2,\"Success\":true");
+        trace.respond(rpc, "\"Term\":2,\"Success\":true");
         trace.campaign(candidate);
-        trace.ask(candidate, 0, false);
+        trace.request_vote(candidate, 0, false);
         trace.wait(10);
         trace.set(2, ("raft.go:350", "AppendEntries"), |server| {
             server.commit = 2;
@@ -622,41 +622,41 @@ fn decreasing_log_terms_need_confirmation() {
 
 #[test]
 fn leader_in_vote_field_is_not_a_vote() {
-    let mut trace = cluster(5);
+    let mut trace = new_cluster(5);
     trace.campaign(0);
     trace.campaign(4);
-    trace.ask(0, 3, true);
-    let late = trace.ask_only(4, 3);
-    trace.ask(4, 1, true);
-    trace.ask(4, 2, true);
-    trace.win(4);
-    let rpc = trace.append_only(4, 3, 0);
+    trace.request_vote(0, 3, true);
+    let late = trace.send_vote_request(4, 3);
+    trace.request_vote(4, 1, true);
+    trace.request_vote(4, 2, true);
+    trace.become_leader(4);
+    let rpc = trace.send_append(4, 3, 0);
     trace.set(3, ("raft.go:241", "AppendEntries"), |server| {
         server.vote = 4;
     });
-    trace.answer(rpc, "\"Term\":1,\"Success\":true");
-    trace.answer(late, "\"Term\":1,\"VoteGranted\":true");
+    trace.respond(rpc, "\"Term\":1,\"Success\":true");
+    trace.respond(late, "\"Term\":1,\"VoteGranted\":true");
     trace.assert_no_violation();
 }
 
 /// Returns a trace in which S0, as leader of term 2, receives a response from term 1.
-fn outdated_answer() -> Trace {
-    let mut trace = cluster(3);
+fn stale_response_trace() -> Trace {
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
-    trace.command(0);
-    let late = trace.append_only(0, 1, 0);
+    trace.propose(0);
+    let late = trace.send_append(0, 1, 0);
     trace.elect(0, &[1, 2]);
-    trace.answer(late, "\"Term\":1,\"Success\":true");
+    trace.respond(late, "\"Term\":1,\"Success\":true");
     trace
 }
 
 #[test]
 fn stale_response_blames_match_index_update() {
-    let mut trace = outdated_answer();
+    let mut trace = stale_response_trace();
     trace.assert_no_violation();
-    let life = trace.servers[0].life;
-    trace.line(&format!(
-        "\"counted\":1,\"of\":1,\"by\":0,\"life\":{life},\"term\":2,\"match\":1,\
+    let incarnation = trace.servers[0].incarnation;
+    trace.emit(&format!(
+        "\"counted\":1,\"of\":1,\"by\":0,\"life\":{incarnation},\"term\":2,\"match\":1,\
         \"at\":\"raft.go:320\",\"in\":\"sendEntries\""
     ));
     assert_explanation(
@@ -673,18 +673,18 @@ fn stale_response_blames_match_index_update() {
 #[test]
 fn detects_timer_reset_on_rejection_in_same_term() {
     let refuse = |is_newer: bool| {
-        let mut trace = cluster(3);
+        let mut trace = new_cluster(3);
         trace.elect(0, &[1, 2]);
         trace.campaign(1);
         if !is_newer {
             trace.campaign(2);
         }
-        let rpc = trace.ask_only(1, 2);
-        let life = trace.servers[2].life;
-        trace.line(&format!(
-            "\"timer\":2,\"life\":{life},\"at\":\"raft.go:142\",\"in\":\"RequestVote\""
+        let rpc = trace.send_vote_request(1, 2);
+        let incarnation = trace.servers[2].incarnation;
+        trace.emit(&format!(
+            "\"timer\":2,\"life\":{incarnation},\"at\":\"raft.go:142\",\"in\":\"RequestVote\""
         ));
-        trace.answer(rpc, "\"Term\":2,\"VoteGranted\":false");
+        trace.respond(rpc, "\"Term\":2,\"VoteGranted\":false");
         trace
     };
     assert_explanation(
@@ -698,17 +698,17 @@ fn detects_timer_reset_on_rejection_in_same_term() {
 
 #[test]
 fn clear_and_revote_under_one_lock_blames_clear() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.campaign(0);
     trace.campaign(1);
-    trace.ask(0, 2, true);
-    let rpc = trace.ask_only(1, 2);
-    let life = trace.servers[2].life;
-    trace.line(&format!(
-        "\"id\":2,\"life\":{life},\"term\":1,\"vote\":1,\"leads\":false,\"in\":\"RequestVote\",\
-         \"by\":{{\"vote\":\"raft.go:187\",\"clear\":\"raft.go:180\"}}"
+    trace.request_vote(0, 2, true);
+    let rpc = trace.send_vote_request(1, 2);
+    let incarnation = trace.servers[2].incarnation;
+    trace.emit(&format!(
+        "\"id\":2,\"life\":{incarnation},\"term\":1,\"vote\":1,\"leads\":false,\
+         \"in\":\"RequestVote\",\"by\":{{\"vote\":\"raft.go:187\",\"clear\":\"raft.go:180\"}}"
     ));
-    trace.answer(rpc, "\"Term\":1,\"VoteGranted\":true");
+    trace.respond(rpc, "\"Term\":1,\"VoteGranted\":true");
     let (title, line, _) = trace.explanation();
     assert_eq!(title, "S2 votes twice in term 1: for S0, then for S1");
     assert_eq!(line, "raft.go:180 RequestVote");
@@ -716,7 +716,7 @@ fn clear_and_revote_under_one_lock_blames_clear() {
 
 #[test]
 fn detects_entry_before_snapshot_after_restart() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     for _ in 0..3 {
         trace.replicate(0, &[1, 2]);

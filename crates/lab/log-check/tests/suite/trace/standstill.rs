@@ -1,27 +1,27 @@
 //! Tests stall detection in runs without a violation.
 
-use super::support::{Trace, cluster};
+use super::support::{Trace, new_cluster};
 use crate::support::en;
 
-const NOBODY_ASKS: &str = "No server that can reach a majority starts an election.";
+const NO_CANDIDATE_DETAIL: &str = "No server that can reach a majority starts an election.";
 
-fn still(trace: &Trace) -> (String, String) {
+fn describe_stall(trace: &Trace) -> (String, String) {
     trace.assert_no_violation();
-    let still = trace.outcome().standstill.expect("something stands still");
-    (en(&still.title()), en(&still.detail()))
+    let stall = trace.outcome().standstill.expect("expected a stall");
+    (en(&stall.title()), en(&stall.detail()))
 }
 
 #[test]
 fn reports_voters_that_never_campaign() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1]);
     trace.wait(100).kill(0);
     for _ in 0..12 {
         trace.wait(300).campaign(2);
-        trace.ask(2, 1, false);
+        trace.request_vote(2, 1, false);
     }
-    let (title, detail) = still(&trace);
+    let (title, detail) = describe_stall(&trace);
     assert_eq!(title, "No leader is elected");
     assert_eq!(
         detail,
@@ -32,29 +32,29 @@ fn reports_voters_that_never_campaign() {
 
 #[test]
 fn ignores_partitioned_candidate() {
-    let mut trace = cluster(5);
+    let mut trace = new_cluster(5);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1]);
     let cut = |trace: &mut Trace, id: usize| {
         for other in (0..5).filter(|other| *other != id) {
-            trace.line(&format!("\"link\":[{id},{other}],\"up\":false"));
-            trace.line(&format!("\"link\":[{other},{id}],\"up\":false"));
+            trace.emit(&format!("\"link\":[{id},{other}],\"up\":false"));
+            trace.emit(&format!("\"link\":[{other},{id}],\"up\":false"));
         }
     };
     trace.wait(100).kill(0);
     cut(&mut trace, 4);
     for round in 0..24 {
         trace.wait(150).campaign(4);
-        trace.ask_only(4, 1);
+        trace.send_vote_request(4, 1);
         if round % 2 == 0 {
             trace.campaign(2);
-            trace.ask(2, 1, false);
+            trace.request_vote(2, 1, false);
         }
     }
     // The tester cleans up.
     (1..4).for_each(|id| cut(&mut trace, id));
     trace.wait(20).kill(1);
-    let (_, detail) = still(&trace);
+    let (_, detail) = describe_stall(&trace);
     assert!(
         detail.starts_with(
             "S2 requests votes in 12 terms. S1 refuses to vote for it but never starts an election."
@@ -63,15 +63,15 @@ fn ignores_partitioned_candidate() {
     );
 }
 
-fn refused_leader() -> Trace {
-    let mut trace = cluster(3);
+fn rejected_leader_trace() -> Trace {
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
-    trace.command(0);
+    trace.propose(0);
     for _ in 0..20 {
         for follower in [1, 2] {
-            let rpc = trace.append_only(0, follower, 2);
-            trace.answer(rpc, "\"Term\":1,\"Success\":false");
+            let rpc = trace.send_append(0, follower, 2);
+            trace.respond(rpc, "\"Term\":1,\"Success\":false");
         }
         trace.wait(100);
     }
@@ -83,15 +83,18 @@ fn refused_leader() -> Trace {
 fn rejected_append_blames_request_builder() {
     let source = "func (rf *Raft) AppendEntries(args *AppendArgs, reply *Reply) {\n}\n\
         func (rf *Raft) replicate() {\n\targs := AppendArgs{}\n}\n";
-    let mut still = refused_leader().outcome().standstill.expect("a standstill");
-    still.resolve_locations(&[("raft.go".to_owned(), source.to_owned())]);
-    let line = still.line().map(|code| (code.line, code.function.as_str()));
+    let mut stall = rejected_leader_trace()
+        .outcome()
+        .standstill
+        .expect("expected a stall");
+    stall.resolve_locations(&[("raft.go".to_owned(), source.to_owned())]);
+    let line = stall.line().map(|code| (code.line, code.function.as_str()));
     assert_eq!(line, Some((4, "replicate")));
 }
 
 #[test]
 fn rejected_appends_report_unchanged_index() {
-    let (title, detail) = still(&refused_leader());
+    let (title, detail) = describe_stall(&rejected_leader_trace());
     assert_eq!(title, "S0 is leader but commits nothing");
     assert_eq!(
         detail,
@@ -101,7 +104,7 @@ fn rejected_appends_report_unchanged_index() {
 
 #[test]
 fn healthy_run_has_no_stall() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     for index in 1..20 {
         trace.wait(200).replicate(0, &[1, 2]);
@@ -115,105 +118,113 @@ fn healthy_run_has_no_stall() {
 
 #[test]
 fn partitioned_leader_counts_as_no_leader() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
     for other in [1, 2] {
-        trace.line(&format!("\"link\":[0,{other}],\"up\":false"));
+        trace.emit(&format!("\"link\":[0,{other}],\"up\":false"));
     }
-    trace.command(0);
+    trace.propose(0);
     trace.wait(5_000).kill(1);
-    let (title, detail) = still(&trace);
+    let (title, detail) = describe_stall(&trace);
     assert_eq!(title, "No leader is elected");
-    assert_eq!(detail, NOBODY_ASKS);
+    assert_eq!(detail, NO_CANDIDATE_DETAIL);
 }
 
 #[test]
 fn reports_group_without_elections() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     trace.wait(100).kill(0);
     trace.wait(5_000).kill(1);
-    let (_, detail) = still(&trace);
-    assert_eq!(detail, NOBODY_ASKS);
+    let (_, detail) = describe_stall(&trace);
+    assert_eq!(detail, NO_CANDIDATE_DETAIL);
 }
 
 #[test]
 fn reports_winner_that_never_leads() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     for _ in 0..8 {
         trace.wait(300).campaign(2);
-        trace.ask(2, 1, true);
+        trace.request_vote(2, 1, true);
     }
     assert_eq!(
-        still(&trace).0,
+        describe_stall(&trace).0,
         "S2 wins the election in term 1 but does not act as leader"
     );
 }
 
 #[test]
 fn late_votes_do_not_win_election() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.campaign(2);
     for term in 1..8 {
-        let late = trace.ask_only(2, 1);
+        let late = trace.send_vote_request(2, 1);
         trace.wait(300).campaign(2);
-        trace.ask_only(2, 0);
-        trace.answer(late, &format!(r#""Term":{term},"VoteGranted":true"#));
+        trace.send_vote_request(2, 0);
+        trace.respond(late, &format!(r#""Term":{term},"VoteGranted":true"#));
     }
-    assert!(still(&trace).1.ends_with("no candidate wins a majority."));
+    assert!(
+        describe_stall(&trace)
+            .1
+            .ends_with("no candidate wins a majority.")
+    );
 }
 
 #[test]
 fn isolated_candidate_counts_as_no_candidate() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     for other in [1, 2] {
-        trace.line(&format!(r#""link":[0,{other}],"up":false"#));
+        trace.emit(&format!(r#""link":[0,{other}],"up":false"#));
     }
     for _ in 0..8 {
         trace.wait(300).campaign(0);
-        trace.ask_only(0, 1);
+        trace.send_vote_request(0, 1);
     }
-    assert_eq!(still(&trace).1, NOBODY_ASKS);
+    assert_eq!(describe_stall(&trace).1, NO_CANDIDATE_DETAIL);
 }
 
 #[test]
 fn stuck_leader_reports_its_own_commit_index() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1, 2]);
     (0..3).for_each(|id| trace.restart(id, |_| {}));
     trace.elect(1, &[0, 2]);
-    trace.command(1);
+    trace.propose(1);
     for _ in 0..20 {
         trace.wait(100).append(1, 2);
     }
-    assert!(still(&trace).1.ends_with("its commit index stays at 0."));
+    assert!(
+        describe_stall(&trace)
+            .1
+            .ends_with("its commit index stays at 0.")
+    );
 }
 
 #[test]
 fn ignores_old_and_unrelated_rejections() {
-    let mut trace = cluster(5);
+    let mut trace = new_cluster(5);
     trace.elect(0, &[1, 2, 3]);
     trace.replicate(0, &[1, 2, 3]);
-    trace.command(0);
+    trace.propose(0);
     for round in 0..30 {
         for (follower, previous, rounds) in [(1, 1, 30), (2, 0, 28), (3, 1, 5)] {
             if round < rounds {
-                let rpc = trace.append_only(0, follower, previous);
-                trace.answer(rpc, r#""Term":1,"Success":false"#);
+                let rpc = trace.send_append(0, follower, previous);
+                trace.respond(rpc, r#""Term":1,"Success":false"#);
             }
         }
         trace.wait(100);
     }
     let expected = "S1 rejects its entries 30 times. The previous log index stays at 1.";
-    assert_eq!(still(&trace).1, expected);
+    assert_eq!(describe_stall(&trace).1, expected);
 }
 
 #[test]
 fn stopped_server_is_not_expected_to_apply() {
     let ends = |is_down: bool| {
-        let mut trace = cluster(3);
+        let mut trace = new_cluster(3);
         trace.elect(0, &[1, 2]);
         trace.replicate(0, &[1, 2]);
         (0..2).for_each(|id| trace.apply(id, 1, 100));
@@ -221,8 +232,8 @@ fn stopped_server_is_not_expected_to_apply() {
             trace.kill(2);
         }
         trace.wait(3_000).append(0, 1);
-        let still = trace.outcome().standstill;
-        still.map(|still| en(&still.title()))
+        let stall = trace.outcome().standstill;
+        stall.map(|stall| en(&stall.title()))
     };
     let title = "S2 does not apply its committed entries".to_owned();
     assert_eq!((ends(false), ends(true)), (Some(title), None));

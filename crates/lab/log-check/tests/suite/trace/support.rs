@@ -1,12 +1,12 @@
 //! A builder for traces of small clusters in raftkit's format.
 
 use crate::support::en;
-use log_check::trace::{BrokenRule, Outcome, TraceChecker};
+use log_check::trace::{Outcome, TraceChecker, TraceViolation};
 
 /// The state of a server. `log` holds the term of each entry.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Server {
-    pub(crate) life: u64,
+    pub(crate) incarnation: u64,
     pub(crate) term: u64,
     pub(crate) vote: i64,
     pub(crate) leads: bool,
@@ -24,12 +24,12 @@ pub(crate) struct Trace {
     /// The membership that all servers report, or `None` if it is static.
     pub(crate) members: Option<Vec<usize>>,
     rpc: u64,
-    lives: u64,
+    incarnations: u64,
     lines: Vec<String>,
 }
 
 /// Creates a cluster of `size` running servers.
-pub(crate) fn cluster(size: usize) -> Trace {
+pub(crate) fn new_cluster(size: usize) -> Trace {
     let mut trace = Trace {
         us: 1_000,
         servers: vec![Server::default(); size],
@@ -43,7 +43,7 @@ pub(crate) fn cluster(size: usize) -> Trace {
 }
 
 impl Trace {
-    pub(crate) fn line(&mut self, text: &str) {
+    pub(crate) fn emit(&mut self, text: &str) {
         self.lines.push(format!("{{\"us\":{},{text}}}", self.us));
     }
 
@@ -59,25 +59,27 @@ impl Trace {
     }
 
     pub(crate) fn start(&mut self, id: usize) {
-        self.lives += 1;
-        self.servers[id].life = self.lives;
-        let (life, size) = (self.lives, self.servers.len());
-        self.line(&format!("\"start\":{id},\"life\":{life},\"of\":{size}"));
+        self.incarnations += 1;
+        self.servers[id].incarnation = self.incarnations;
+        let (incarnation, size) = (self.incarnations, self.servers.len());
+        self.emit(&format!(
+            "\"start\":{id},\"life\":{incarnation},\"of\":{size}"
+        ));
         self.emit_state(id, "raft.go:900", "Make", "");
     }
 
     pub(crate) fn kill(&mut self, id: usize) {
-        let life = self.servers[id].life;
-        self.line(&format!("\"kill\":{id},\"life\":{life}"));
+        let incarnation = self.servers[id].incarnation;
+        self.emit(&format!("\"kill\":{id},\"life\":{incarnation}"));
     }
 
-    /// Restarts a server. `forgets` modifies the state that it restores.
-    pub(crate) fn restart(&mut self, id: usize, forgets: impl FnOnce(&mut Server)) {
+    /// Restarts a server. `restore` modifies the state that it restores.
+    pub(crate) fn restart(&mut self, id: usize, restore: impl FnOnce(&mut Server)) {
         self.wait(5).kill(id);
         self.wait(5);
         let server = &mut self.servers[id];
         (server.leads, server.commit) = (false, server.snapshot);
-        forgets(server);
+        restore(server);
         self.start(id);
         self.wait(5);
     }
@@ -118,7 +120,7 @@ impl Trace {
             }
         }
         let Server {
-            life,
+            incarnation,
             term,
             vote,
             leads,
@@ -129,53 +131,53 @@ impl Trace {
         let members = members.map_or(String::new(), |members| format!("\"peers\":{members:?},"));
         let (last, log) = (server.log.len(), log.join(","));
         let state = format!(
-            "\"id\":{id},\"life\":{life},\"term\":{term},\"vote\":{vote},\"leads\":{leads},\
+            "\"id\":{id},\"life\":{incarnation},\"term\":{term},\"vote\":{vote},\"leads\":{leads},\
             \"commit\":{commit},\"last\":{last},\"log\":[{log}],{members}\"at\":\"{at}\",\
             \"in\":\"{function}\",\"by\":{{{by}}}"
         );
-        self.line(&state);
+        self.emit(&state);
     }
 
     /// Sends and delivers a request with the fields `args`. Returns the RPC ID.
     pub(crate) fn send(&mut self, (from, to): (usize, usize), call: &str, args: &str) -> u64 {
         self.rpc += 1;
         let rpc = self.rpc;
-        self.line(&format!(
+        self.emit(&format!(
             "\"rpc\":{rpc},\"from\":{from},\"to\":{to},\"call\":\"{call}\",\"args\":{{{args}}}"
         ));
         self.wait(1);
-        self.line(&format!("\"rpc\":{rpc},\"is\":\"there\""));
+        self.emit(&format!("\"rpc\":{rpc},\"is\":\"there\""));
         rpc
     }
 
-    pub(crate) fn answer(&mut self, rpc: u64, reply: &str) {
-        self.line(&format!("\"rpc\":{rpc},\"is\":\"answered\""));
+    pub(crate) fn respond(&mut self, rpc: u64, reply: &str) {
+        self.emit(&format!("\"rpc\":{rpc},\"is\":\"answered\""));
         self.wait(1);
-        self.line(&format!(
+        self.emit(&format!(
             "\"rpc\":{rpc},\"is\":\"back\",\"reply\":{{{reply}}}"
         ));
     }
 
     /// Emits a vote request and its response.
-    pub(crate) fn ask(&mut self, candidate: usize, voter: usize, is_granted: bool) {
+    pub(crate) fn request_vote(&mut self, candidate: usize, voter: usize, is_granted: bool) {
         let term = self.servers[candidate].term;
-        let rpc = self.ask_only(candidate, voter);
+        let rpc = self.send_vote_request(candidate, voter);
         self.set(voter, ("raft.go:187", "RequestVote"), |voter| {
             if term > voter.term {
                 (voter.term, voter.vote, voter.leads) = (term, -1, false);
             }
             if is_granted {
-                voter.vote = i64::try_from(candidate).expect("a small number");
+                voter.vote = i64::try_from(candidate).expect("server ID should fit in i64");
             }
         });
         let term = self.servers[voter].term;
-        self.answer(
+        self.respond(
             rpc,
             &format!("\"Term\":{term},\"VoteGranted\":{is_granted}"),
         );
     }
 
-    pub(crate) fn ask_only(&mut self, candidate: usize, voter: usize) -> u64 {
+    pub(crate) fn send_vote_request(&mut self, candidate: usize, voter: usize) -> u64 {
         let server = &self.servers[candidate];
         let (term, last) = (server.term, server.log.len());
         let of = server.log.last().copied().unwrap_or(0);
@@ -190,7 +192,7 @@ impl Trace {
     pub(crate) fn campaign(&mut self, id: usize) {
         self.set(id, ("raft.go:210", "startElection"), |server| {
             server.term += 1;
-            server.vote = i64::try_from(id).expect("a small number");
+            server.vote = i64::try_from(id).expect("server ID should fit in i64");
             server.leads = false;
         });
     }
@@ -199,28 +201,28 @@ impl Trace {
     pub(crate) fn elect(&mut self, leader: usize, voters: &[usize]) {
         self.campaign(leader);
         for voter in voters {
-            self.ask(leader, *voter, true);
+            self.request_vote(leader, *voter, true);
         }
-        self.win(leader);
+        self.become_leader(leader);
         for voter in voters {
             self.append(leader, *voter);
         }
     }
 
-    pub(crate) fn win(&mut self, leader: usize) {
+    pub(crate) fn become_leader(&mut self, leader: usize) {
         self.set(leader, ("raft.go:219", "startElection"), |server| {
             server.leads = true;
         });
     }
 
     /// Proposes a command to the leader.
-    pub(crate) fn command(&mut self, leader: usize) {
+    pub(crate) fn propose(&mut self, leader: usize) {
         let term = self.servers[leader].term;
         self.set(leader, ("raft.go:300", "Start"), |server| {
             server.log.push(term);
         });
         let index = self.servers[leader].log.len();
-        self.line(&format!(
+        self.emit(&format!(
             "\"command\":{index},\"to\":{leader},\"in\":{term},\"is\":{index}"
         ));
     }
@@ -235,7 +237,7 @@ impl Trace {
     }
 
     pub(crate) fn append_after(&mut self, leader: usize, follower: usize, previous: usize) {
-        let rpc = self.append_only(leader, follower, previous);
+        let rpc = self.send_append(leader, follower, previous);
         let Server {
             term, log, commit, ..
         } = self.servers[leader].clone();
@@ -250,10 +252,10 @@ impl Trace {
             }
             server.commit = server.commit.max(commit.min(log.len()));
         });
-        self.answer(rpc, &format!("\"Term\":{term},\"Success\":true"));
+        self.respond(rpc, &format!("\"Term\":{term},\"Success\":true"));
     }
 
-    pub(crate) fn append_only(&mut self, leader: usize, follower: usize, previous: usize) -> u64 {
+    pub(crate) fn send_append(&mut self, leader: usize, follower: usize, previous: usize) -> u64 {
         let server = &self.servers[leader];
         let (term, commit) = (server.term, server.commit);
         let entries = server.log[previous..].iter();
@@ -274,7 +276,7 @@ impl Trace {
 
     /// Proposes a command, replicates it to `followers` and commits it.
     pub(crate) fn replicate(&mut self, leader: usize, followers: &[usize]) {
-        self.command(leader);
+        self.propose(leader);
         for follower in followers {
             self.append(leader, *follower);
         }
@@ -286,17 +288,17 @@ impl Trace {
     }
 
     pub(crate) fn apply(&mut self, id: usize, index: usize, command: u64) {
-        let life = self.servers[id].life;
-        self.line(&format!(
-            "\"apply\":{id},\"life\":{life},\"is\":{{\"CommandValid\":true,\
+        let incarnation = self.servers[id].incarnation;
+        self.emit(&format!(
+            "\"apply\":{id},\"life\":{incarnation},\"is\":{{\"CommandValid\":true,\
             \"Command\":{command},\"CommandIndex\":{index}}}"
         ));
     }
 
     pub(crate) fn apply_snapshot(&mut self, id: usize, index: usize) {
-        let life = self.servers[id].life;
-        self.line(&format!(
-            "\"apply\":{id},\"life\":{life},\"is\":{{\"CommandValid\":false,\
+        let incarnation = self.servers[id].incarnation;
+        self.emit(&format!(
+            "\"apply\":{id},\"life\":{incarnation},\"is\":{{\"CommandValid\":false,\
             \"SnapshotValid\":true,\"SnapshotIndex\":{index}}}"
         ));
     }
@@ -305,28 +307,29 @@ impl Trace {
         check_trace(&self.lines)
     }
 
-    pub(crate) fn broken(&self) -> Option<BrokenRule> {
+    pub(crate) fn violation(&self) -> Option<TraceViolation> {
         self.outcome().broken
     }
 
     /// Asserts that no violation is reported.
     pub(crate) fn assert_no_violation(&self) {
-        let broken = self.broken();
-        let title = broken.as_ref().map(|broken| en(&broken.title()));
-        assert_eq!(title, None, "{broken:#?}\n{}", self.lines.join("\n"));
+        let violation = self.violation();
+        let title = violation.as_ref().map(|violation| en(&violation.title()));
+        assert_eq!(title, None, "{violation:#?}\n{}", self.lines.join("\n"));
     }
 
     /// Returns the violation's title, blamed line and events.
     pub(crate) fn explanation(&self) -> (String, String, Vec<String>) {
-        let broken = self.broken();
-        let broken = broken.unwrap_or_else(|| panic!("no rule:\n{}", self.lines.join("\n")));
-        let line = broken.line().map(|code| match code.line {
+        let violation = self.violation();
+        let violation = violation
+            .unwrap_or_else(|| panic!("no violation in trace:\n{}", self.lines.join("\n")));
+        let line = violation.line().map(|code| match code.line {
             0 => code.function.clone(),
             line => format!("{}:{line} {}", code.file, code.function),
         });
-        let moments = broken.moments.iter();
+        let moments = violation.moments.iter();
         let moments = moments.map(|moment| en(&moment.title())).collect();
-        (en(&broken.title()), line.unwrap_or_default(), moments)
+        (en(&violation.title()), line.unwrap_or_default(), moments)
     }
 
     /// Returns the trace as newline-separated bytes.
@@ -341,15 +344,15 @@ impl Trace {
 
 /// Asserts a violation with the given title, blamed line and events.
 pub(crate) fn assert_explanation(trace: &Trace, title: &str, line: &str, moments: &[&str]) {
-    let story = trace.explanation();
+    let actual = trace.explanation();
     let moments = moments.iter().map(ToString::to_string).collect();
-    assert_eq!(story, (title.to_owned(), line.to_owned(), moments));
+    assert_eq!(actual, (title.to_owned(), line.to_owned(), moments));
 }
 
 pub(crate) fn check_trace(lines: &[String]) -> Outcome {
-    let mut judge = TraceChecker::new();
+    let mut checker = TraceChecker::new();
     for line in lines {
-        judge.read(line.as_bytes());
+        checker.read(line.as_bytes());
     }
-    judge.finish()
+    checker.finish()
 }

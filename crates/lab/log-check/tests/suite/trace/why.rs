@@ -3,11 +3,11 @@
 
 use log_check::trace::why::{Question, Topic, explain};
 
-use super::support::{Trace, cluster};
+use super::support::{Trace, new_cluster};
 use crate::support::en;
 
 /// Returns the summary, followed by each reason with its source location.
-fn why(trace: &Trace, store: u32, topic: Topic) -> Vec<String> {
+fn explain_lines(trace: &Trace, store: u32, topic: Topic) -> Vec<String> {
     let question = Question {
         topic,
         region: 1,
@@ -15,104 +15,104 @@ fn why(trace: &Trace, store: u32, topic: Topic) -> Vec<String> {
         us: trace.us,
     };
     let answer = explain(&trace.text(), question);
-    let mut said = vec![en(&answer.summary)];
+    let mut text = vec![en(&answer.summary)];
     for reason in answer.reasons {
-        let is_told = |line: &String| trace.lines().contains(line);
-        assert!(!reason.evidence.is_empty() && reason.evidence.iter().all(is_told));
+        let is_in_trace = |line: &String| trace.lines().contains(line);
+        assert!(!reason.evidence.is_empty() && reason.evidence.iter().all(is_in_trace));
         let code = reason
             .code
             .map(|code| format!(" {}:{}", code.file, code.line));
-        said.push(en(&reason.sentence) + &code.unwrap_or_default());
+        text.push(en(&reason.sentence) + &code.unwrap_or_default());
     }
-    said
+    text
 }
 
-fn has(said: &[String], sentence: &str) {
-    assert!(said.iter().any(|one| one == sentence), "{said:#?}");
+fn assert_contains(text: &[String], sentence: &str) {
+    assert!(text.iter().any(|line| line == sentence), "{text:#?}");
 }
 
 #[test]
 fn leader_lists_voters_and_flags_newer_log() {
-    let mut trace = cluster(5);
+    let mut trace = new_cluster(5);
     trace.elect(4, &[0, 1]);
-    trace.command(4);
+    trace.propose(4);
     trace.wait(300).campaign(2);
     trace.wait(300).elect(2, &[0, 4]);
-    let said = why(&trace, 2, Topic::Role);
-    assert_eq!(said[0], "S2 is leader because S0 and S4 voted for it.");
-    has(&said, "S0 votes for S2. raft.go:187");
-    let doubtful = "S4 votes for S2, although its log is more up to date. It ends with entry 1 \
+    let text = explain_lines(&trace, 2, Topic::Role);
+    assert_eq!(text[0], "S2 is leader because S0 and S4 voted for it.");
+    assert_contains(&text, "S0 votes for S2. raft.go:187");
+    let suspicious = "S4 votes for S2, although its log is more up to date. It ends with entry 1 \
         from term 1, while the log of S2 ends with entry 0 from term 0. raft.go:187";
-    has(&said, doubtful);
-    has(&said, "S2 becomes the leader of term 2. raft.go:219");
+    assert_contains(&text, suspicious);
+    assert_contains(&text, "S2 becomes the leader of term 2. raft.go:219");
 }
 
 #[test]
 fn leader_without_quorum_shows_stale_vote() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.campaign(0);
-    let old = trace.ask_only(0, 1);
+    let old = trace.send_vote_request(0, 1);
     trace.wait(300).campaign(0);
-    trace.ask(0, 2, false);
-    trace.answer(old, "\"Term\":1,\"VoteGranted\":true");
-    trace.win(0);
-    let said = why(&trace, 0, Topic::Role);
+    trace.request_vote(0, 2, false);
+    trace.respond(old, "\"Term\":1,\"VoteGranted\":true");
+    trace.become_leader(0);
+    let text = explain_lines(&trace, 0, Topic::Role);
     assert_eq!(
-        said[0],
+        text[0],
         "S0 is leader in term 2 with at most 1 of 3 votes, which is not a majority."
     );
     let late = "A vote from S1 arrives, but it is for term 1. The trace does not show whether it \
         is counted.";
-    has(&said, late);
+    assert_contains(&text, late);
 }
 
 #[test]
 fn unrecognized_vote_response_is_unknown() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.campaign(0);
-    let rpc = trace.ask_only(0, 1);
-    trace.answer(rpc, "\"Term\":1,\"Status\":7");
-    trace.win(0);
-    let said = why(&trace, 0, Topic::Role);
+    let rpc = trace.send_vote_request(0, 1);
+    trace.respond(rpc, "\"Term\":1,\"Status\":7");
+    trace.become_leader(0);
+    let text = explain_lines(&trace, 0, Topic::Role);
     assert_eq!(
-        said[0],
+        text[0],
         "S0 is leader in term 1. The trace does not show which votes it counted."
     );
 }
 
 #[test]
 fn candidate_lists_outcome_of_each_request() {
-    let mut trace = cluster(5);
+    let mut trace = new_cluster(5);
     trace.campaign(1);
-    trace.ask(1, 2, true);
-    trace.line(r#""link":[0,4],"up":false,"at":"test_test.go:62""#);
+    trace.request_vote(1, 2, true);
+    trace.emit(r#""link":[0,4],"up":false,"at":"test_test.go:62""#);
     trace.campaign(0);
-    trace.ask(0, 2, false);
-    trace.ask(0, 3, false);
-    trace.line(r#""rpc":99,"from":0,"to":4,"call":"RequestVote","args":{"Term":1}"#);
-    let said = why(&trace, 0, Topic::Role);
+    trace.request_vote(0, 2, false);
+    trace.request_vote(0, 3, false);
+    trace.emit(r#""rpc":99,"from":0,"to":4,"call":"RequestVote","args":{"Term":1}"#);
+    let text = explain_lines(&trace, 0, Topic::Role);
     assert_eq!(
-        said[0],
+        text[0],
         "S0 is requesting votes in term 1. It has 1 vote, including its own."
     );
-    has(&said, "S2 rejects S0: it has voted for S1 in this term.");
-    has(&said, "S3 rejects S0. The reason is unknown.");
-    has(
-        &said,
+    assert_contains(&text, "S2 rejects S0: it has voted for S1 in this term.");
+    assert_contains(&text, "S3 rejects S0. The reason is unknown.");
+    assert_contains(
+        &text,
         "S0 receives no reply from S4: the link is down. test_test.go:62",
     );
 }
 
 #[test]
 fn in_flight_vote_is_inferred_from_voter_state() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.campaign(0);
-    trace.ask(0, 1, true);
+    trace.request_vote(0, 1, true);
     let back = trace
         .lines()
         .iter()
         .rposition(|line| line.contains(r#""is":"back""#));
-    let text = trace.lines()[..back.expect("an answer")].join("\n");
+    let text = trace.lines()[..back.expect("trace should contain a response")].join("\n");
     let question = Question {
         topic: Topic::Vote,
         region: 1,
@@ -125,65 +125,67 @@ fn in_flight_vote_is_inferred_from_voter_state() {
 
 #[test]
 fn second_vote_cites_first_vote() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.campaign(0);
     trace.campaign(1);
-    trace.ask(0, 2, true);
-    trace.ask(1, 2, true);
-    let said = why(&trace, 2, Topic::Vote);
-    assert_eq!(said[0], "In term 1, S2 voted for S0 and S1.");
+    trace.request_vote(0, 2, true);
+    trace.request_vote(1, 2, true);
+    let text = explain_lines(&trace, 2, Topic::Vote);
+    assert_eq!(text[0], "In term 1, S2 voted for S0 and S1.");
     let second = "S2 votes for S1, although it has voted for S0 in this term. raft.go:187";
-    has(&said, second);
+    assert_contains(&text, second);
 }
 
 #[test]
 fn explains_follower_stale_leader_and_crash() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     trace.wait(300).elect(1, &[2]);
-    let said = why(&trace, 2, Topic::Role);
-    assert!(said[0].starts_with("S2 follows S1"), "{said:#?}");
-    has(
-        &said,
+    let text = explain_lines(&trace, 2, Topic::Role);
+    assert!(text[0].starts_with("S2 follows S1"), "{text:#?}");
+    assert_contains(
+        &text,
         "S2 adopts term 2 from a request sent by S1. raft.go:187",
     );
-    let old = why(&trace, 0, Topic::Role).pop().unwrap_or_default();
+    let old = explain_lines(&trace, 0, Topic::Role)
+        .pop()
+        .unwrap_or_default();
     assert!(
         old.contains("No message with a newer term has reached S0"),
         "{old}"
     );
     trace.kill(2);
-    has(&why(&trace, 2, Topic::Role), "S2 crashes.");
+    assert_contains(&explain_lines(&trace, 2, Topic::Role), "S2 crashes.");
 }
 
 #[test]
 fn commit_lists_replicas_and_next_entry() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     trace.elect(0, &[1, 2]);
     trace.replicate(0, &[1]);
-    trace.command(0);
+    trace.propose(0);
     trace.kill(1);
-    trace.line(r#""rpc":99,"from":0,"to":1,"call":"AppendEntries","args":{"Term":1}"#);
-    let said = why(&trace, 0, Topic::Commit);
-    assert_eq!(said[0], "S0 cannot commit entry 2: it is only on S0.");
+    trace.emit(r#""rpc":99,"from":0,"to":1,"call":"AppendEntries","args":{"Term":1}"#);
+    let text = explain_lines(&trace, 0, Topic::Commit);
+    assert_eq!(text[0], "S0 cannot commit entry 2: it is only on S0.");
     let commits = "S0, the leader in term 1, commits entry 1 from term 1, which is on S0 and S1.";
-    has(&said, &format!("{commits} raft.go:350"));
-    has(&said, "S0 receives no reply: S1 is down.");
+    assert_contains(&text, &format!("{commits} raft.go:350"));
+    assert_contains(&text, "S0 receives no reply: S1 is down.");
     let takes = "S1 sets its commit index to 1 while handling a request from S0. raft.go:240";
-    has(&why(&trace, 1, Topic::Commit), takes);
+    assert_contains(&explain_lines(&trace, 1, Topic::Commit), takes);
 }
 
 #[test]
 fn ignores_later_lines_and_unknown_servers() {
-    let mut trace = cluster(3);
+    let mut trace = new_cluster(3);
     let before = trace.us;
     trace.wait(300).elect(0, &[1]);
     trace.us = before;
-    let said = why(&trace, 0, Topic::Role);
+    let text = explain_lines(&trace, 0, Topic::Role);
     assert_eq!(
-        said[0],
+        text[0],
         "S0 is in term 0 and has not received a message from a leader in that term."
     );
-    let said = why(&trace, 7, Topic::Vote);
-    assert_eq!(said, ["The trace has no state for S7 before this point."]);
+    let text = explain_lines(&trace, 7, Topic::Vote);
+    assert_eq!(text, ["The trace has no state for S7 before this point."]);
 }

@@ -33,9 +33,9 @@ fn generated_url_opens_saved_cluster() {
             stores: 4,
             ..page.settings
         };
-        let address = page.url(&next, settings);
-        let opened = parse(&address.replace('+', " ")[1..]);
-        assert_eq!(opened.cluster, next, "{address}");
+        let url = page.url(&next, settings);
+        let opened = parse(&url.replace('+', " ")[1..]);
+        assert_eq!(opened.cluster, next, "{url}");
         assert_eq!(opened.options.parts, page.options.parts);
     }
 }
@@ -60,7 +60,7 @@ fn unknown_parameter_is_ignored_unless_misspelled() {
         (setup.ignored, setup.settings.stores),
         (ignored.map(String::from).into(), 3)
     );
-    for (slip, meant) in [
+    for (typo, meant) in [
         ("stroes", "stores"),
         ("store", "stores"),
         ("Stores", "stores"),
@@ -69,9 +69,9 @@ fn unknown_parameter_is_ignored_unless_misspelled() {
         ("embd", "embed"),
         ("clutser", "cluster"),
     ] {
-        let setup = parse(&format!("{slip}=3"));
-        let name = slip.to_owned();
-        assert_eq!(setup.errors, [SetupError::Misspelt { name, meant }]);
+        let setup = parse(&format!("{typo}=3"));
+        let name = typo.to_owned();
+        assert_eq!(setup.errors, [SetupError::Misspelled { name, meant }]);
     }
     let long = parse(&format!("{}=1", "stores".repeat(10_000)));
     assert_eq!((long.errors.len(), long.ignored.len()), (0, 1));
@@ -79,16 +79,16 @@ fn unknown_parameter_is_ignored_unless_misspelled() {
 
 #[test]
 fn generated_url_omits_invalid_parameters() {
-    let faulty = "cluster=lesson&stores=99&stroes=1&lang=tlh&theme=dark&hooks=yes&embed=1&x=&y";
-    let setup = parse(faulty);
+    let invalid = "cluster=lesson&stores=99&stroes=1&lang=tlh&theme=dark&hooks=yes&embed=1&x=&y";
+    let setup = parse(invalid);
     assert!(!setup.errors.is_empty());
-    let plain = setup.url(&setup.named, usual());
+    let plain = setup.url(&setup.named, default_settings());
     assert_eq!(plain, "?cluster=lesson&embed=1&theme=dark");
     let again = parse(&plain[1..]);
     assert_eq!((again.errors.len(), again.embed), (0, true));
     let wrong = parse("cluster=A/b&lang=zh");
     assert_eq!(
-        wrong.url(&wrong.named, usual()),
+        wrong.url(&wrong.named, default_settings()),
         "?cluster=default&lang=zh-CN"
     );
 }
@@ -99,12 +99,12 @@ fn ignored_settings_lists_differences() {
     assert_eq!(setup.ignored_settings(setup.settings).len(), 0);
     let in_force = Settings {
         loss_permille: 9,
-        ..usual()
+        ..default_settings()
     };
     let ignored_settings = setup.ignored_settings(in_force);
     let names: Vec<_> = ignored_settings
         .iter()
-        .map(|(spec, value)| (spec.name, spec.text(*value)))
+        .map(|(spec, value)| (spec.name, spec.format(*value)))
         .collect();
     assert_eq!(
         names,
@@ -113,37 +113,37 @@ fn ignored_settings_lists_differences() {
     // This also applies if the URL specifies a default value.
     let five = parse("stores=5").ignored_settings(Settings {
         stores: 7,
-        ..usual()
+        ..default_settings()
     });
     assert_eq!(five.len(), 1);
 }
 
 #[test]
 fn alternate_cluster_name_derives_from_settings() {
-    let beside = |text: &str| parse(text).beside().as_str().to_owned();
+    let alternate = |text: &str| parse(text).alternate_name().as_str().to_owned();
     assert_eq!(
-        beside("stores=3&preset=etcd"),
+        alternate("stores=3&preset=etcd"),
         "default-stores-3-preset-etcd"
     );
     let many = "stores=3&latency_ms_min=50&latency_ms_max=80&disk_ms_min=9&disk_ms_max=10";
-    let long = beside(many);
+    let long = alternate(many);
     assert!(
-        long.starts_with("cluster-") && long == beside(many),
+        long.starts_with("cluster-") && long == alternate(many),
         "{long}"
     );
 }
 
 #[test]
 fn changes_keep_intermediate_settings_valid() {
-    let wanted = Settings {
+    let target = Settings {
         latency_ms_min: 50,
         latency_ms_max: 80,
-        ..usual()
+        ..default_settings()
     };
-    for (from, to) in [(usual(), wanted), (wanted, usual())] {
+    for (from, to) in [(default_settings(), target), (target, default_settings())] {
         let mut at = from;
         for (name, value) in changes(from, to) {
-            put(&mut at, name, &value.to_string()).expect("it is a setting");
+            set_setting(&mut at, name, &value.to_string()).expect("valid setting");
             assert_eq!(at.validate(), Ok(at));
         }
         assert_eq!(at, to);
@@ -175,7 +175,11 @@ fn embed_uses_own_cluster_with_fallbacks() {
     let name = |text: &str| parse(text).cluster.as_str().to_owned();
     let plain = name("embed=1");
     assert!(plain.starts_with("embed-"), "{plain}");
-    assert_eq!(plain, name("embed=1&lang=zh"), "a reload finds it again");
+    assert_eq!(
+        plain,
+        name("embed=1&lang=zh"),
+        "the name must be stable across reloads"
+    );
     for other in [
         "embed=1&stores=3",
         "embed=1&cluster=lesson",
@@ -214,8 +218,8 @@ fn lessons_and_embeds_default_to_simulated() {
     assert_eq!(parse("recording=x").role(), "conductor");
     for text in ["embed=1", "disks=simulated", "lesson=partition"] {
         let setup = parse(text).with_real_disks();
-        let address = setup.url(&setup.named, setup.settings);
-        assert!(!is_simulated(&address[1..]), "{address}");
+        let url = setup.url(&setup.named, setup.settings);
+        assert!(!is_simulated(&url[1..]), "{url}");
     }
 }
 
@@ -250,7 +254,7 @@ fn default_has_scheduler_and_full_replication() {
     let settings = parse("scheduler=off&replicas=5").settings;
     assert_eq!((settings.scheduler, settings.replicas), (false, 5));
     assert_eq!(url("x", settings), "?cluster=x&scheduler=off&replicas=5");
-    assert_eq!(url("x", usual()), "?cluster=x");
+    assert_eq!(url("x", default_settings()), "?cluster=x");
 }
 
 #[test]
@@ -258,7 +262,7 @@ fn settings_round_trip_through_url() {
     let settings = Settings {
         stores: 7,
         seed: 99,
-        ..usual()
+        ..default_settings()
     };
     let text = url("x", settings);
     assert_eq!(text, "?cluster=x&stores=7&seed=99");

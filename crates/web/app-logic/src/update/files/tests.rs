@@ -7,7 +7,7 @@ use types::{action::Action, id::StoreId, permission::Permission, settings::Setti
 
 use super::*;
 use crate::{
-    commands::tests::page,
+    commands::tests::open_page,
     state::{setup::Setup, tests::frame},
     update::{ClusterMsg, Event, Msg},
 };
@@ -16,14 +16,14 @@ const URL: &str = "https://uni.example/a b.toml";
 
 fn page_at(query: &str) -> State {
     let pairs = query.split('&').filter_map(|pair| pair.split_once('='));
-    let mut state = page(frame(1_000));
+    let mut state = open_page(frame(1_000));
     state.setup = Setup::from_pairs(pairs.map(|(name, text)| (name.into(), text.into())));
     assert_eq!(state.setup.errors, []);
-    state.files.has_asked = false;
+    state.files.is_requested = false;
     state
 }
 
-fn exercise() -> ScenarioFile {
+fn exercise_file() -> ScenarioFile {
     let (en, zh) = ("Week 5".to_owned(), "第 5 周".to_owned());
     ScenarioFile {
         address: Some(URL.to_owned()),
@@ -46,11 +46,11 @@ fn exercise() -> ScenarioFile {
     }
 }
 
-fn hear(state: &mut State, message: FromLesson) -> Vec<Effect> {
+fn receive(state: &mut State, message: FromLesson) -> Vec<Effect> {
     state.update(Event::Lesson(message), 0.0)
 }
 
-fn embed(more: &str) -> State {
+fn embed_page(more: &str) -> State {
     let mut state = page_at(&format!("embed=1&scenario={URL}&{more}"));
     assert_eq!(state.open(false), [Effect::FetchFile(URL.to_owned())]);
     state
@@ -62,8 +62,8 @@ fn attributes_override_the_file() {
         ("", "leads(S2)", "crash"),
         ("goal=whole&allow=none", "whole", "none"),
     ] {
-        let mut state = embed(more);
-        hear(&mut state, FromLesson::File(Box::new(exercise())));
+        let mut state = embed_page(more);
+        receive(&mut state, FromLesson::File(Box::new(exercise_file())));
         let options = &state.setup.options;
         assert_eq!(options.goal.as_deref(), Some(goal));
         assert_eq!(options.allow().as_deref(), Some(allow));
@@ -72,49 +72,56 @@ fn attributes_override_the_file() {
 
 #[test]
 fn reset_restores_file_settings() {
-    let mut state = embed("");
-    hear(&mut state, FromLesson::File(Box::new(exercise())));
+    let mut state = embed_page("");
+    receive(&mut state, FromLesson::File(Box::new(exercise_file())));
     state.phase = Phase::Open;
-    let reset = Msg::Cluster(ClusterMsg::Reset { as_asked: false });
-    let settings = exercise().scene.expect("a scene").settings;
-    let renew = Effect::send(ToConductor::Renew {
+    let reset = Msg::Cluster(ClusterMsg::Reset {
+        use_url_settings: false,
+    });
+    let settings = exercise_file().scene.expect("a scene").settings;
+    let expected = Effect::send(ToConductor::Reset {
         settings,
         is_paused: true,
     });
-    assert_eq!(state.update(Event::Msg(reset), 0.0).first(), Some(&renew));
+    assert_eq!(
+        state.update(Event::Msg(reset), 0.0).first(),
+        Some(&expected)
+    );
 }
 
 #[test]
 fn input_is_ignored_until_exercise_restarts() {
-    let mut state = embed("");
-    hear(&mut state, FromLesson::File(Box::new(exercise())));
+    let mut state = embed_page("");
+    receive(&mut state, FromLesson::File(Box::new(exercise_file())));
     state.phase = Phase::Open;
-    state.begin_after(Ok(false));
-    let tries = |state: &mut State| {
+    state.on_script_finished(Ok(false));
+    let accepts_input = |state: &mut State| {
         let crash = Action::Crash {
             store: StoreId::new(1),
         };
         [state.run(Run::Step), state.act(crash)].map(|effects| !effects.is_empty())
     };
-    assert_eq!(tries(&mut state), [true; 2]);
+    assert_eq!(accepts_input(&mut state), [true; 2]);
     state.update(
-        Event::Msg(Msg::Cluster(ClusterMsg::Reset { as_asked: false })),
+        Event::Msg(Msg::Cluster(ClusterMsg::Reset {
+            use_url_settings: false,
+        })),
         0.0,
     );
-    assert_eq!(tries(&mut state), [false; 2]);
-    state.begin_after(Ok(false));
-    assert_eq!(tries(&mut state), [true; 2]);
+    assert_eq!(accepts_input(&mut state), [false; 2]);
+    state.on_script_finished(Ok(false));
+    assert_eq!(accepts_input(&mut state), [true; 2]);
 }
 
 #[test]
 fn goal_is_dropped_if_file_fails() {
-    let mut unread = embed("goal=whole");
-    let opened = hear(&mut unread, FromLesson::Refused("line 3".to_owned()));
+    let mut rejected = embed_page("goal=whole");
+    let opened = receive(&mut rejected, FromLesson::Refused("line 3".to_owned()));
     assert!(matches!(opened[..], [Effect::Send(_)]), "{opened:?}");
-    let mut failed = embed("");
-    hear(&mut failed, FromLesson::File(Box::new(exercise())));
-    failed.begin_after(Err("line 7: no".to_owned()));
-    for (state, reason) in [(unread, "line 3"), (failed, "a b.toml, line 7: no")] {
+    let mut failed = embed_page("");
+    receive(&mut failed, FromLesson::File(Box::new(exercise_file())));
+    failed.on_script_finished(Err("line 7: no".to_owned()));
+    for (state, reason) in [(rejected, "line 3"), (failed, "a b.toml, line 7: no")] {
         assert_eq!(state.setup.options.goal, None);
         let notice = state.notices.last().map(|notice| &notice.what);
         assert_eq!(notice, Some(&PageNotice::File(reason.to_owned())));
@@ -126,28 +133,28 @@ fn exercise_opens_in_its_own_cluster() {
     let mut state = page_at(&format!("scenario={URL}"));
     assert!(state.fetch_named_file().is_some() && state.fetch_named_file().is_none());
     let query = "cluster=exercise&disks=simulated&scenario=https://uni.example/a%20b.toml";
-    let effects = hear(&mut state, FromLesson::File(Box::new(exercise())));
-    assert_eq!(effects, [Effect::GoInstead(format!("?{query}"))]);
+    let effects = receive(&mut state, FromLesson::File(Box::new(exercise_file())));
+    assert_eq!(effects, [Effect::Redirect(format!("?{query}"))]);
     let mut state = page_at(query);
     assert!(matches!(state.open(false)[..], [Effect::FetchFile(_)]));
-    hear(&mut state, FromLesson::File(Box::new(exercise())));
+    receive(&mut state, FromLesson::File(Box::new(exercise_file())));
     assert_eq!(state.setup.lesson_url(None), "?cluster=default");
 }
 
 #[test]
 fn playlist_starts_only_if_all_files_are_valid() {
-    for is_wrong in [false, true] {
+    for is_invalid in [false, true] {
         let mut state = page_at("playlist=week5.toml&step=2");
         state.fetch_named_file();
         let names = vec!["election".to_owned(), URL.to_owned()];
-        let fetches = hear(&mut state, FromLesson::Playlist(names));
+        let fetches = receive(&mut state, FromLesson::Playlist(names));
         assert_eq!(fetches, [Effect::FetchFile(URL.to_owned())]);
-        let mut file = exercise();
-        file.scene.take_if(|_| is_wrong);
-        let effects = hear(&mut state, FromLesson::File(Box::new(file)));
-        assert_eq!(state.presenter.on, !is_wrong);
-        assert_eq!(state.notices.len(), usize::from(is_wrong));
-        let address = "?cluster=default&playlist=week5.toml&step=2".to_owned();
-        assert_eq!(effects.contains(&Effect::Address(address)), !is_wrong);
+        let mut file = exercise_file();
+        file.scene.take_if(|_| is_invalid);
+        let effects = receive(&mut state, FromLesson::File(Box::new(file)));
+        assert_eq!(state.presenter.on, !is_invalid);
+        assert_eq!(state.notices.len(), usize::from(is_invalid));
+        let url = "?cluster=default&playlist=week5.toml&step=2".to_owned();
+        assert_eq!(effects.contains(&Effect::ReplaceUrl(url)), !is_invalid);
     }
 }

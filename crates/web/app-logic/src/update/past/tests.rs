@@ -17,7 +17,7 @@ use crate::{
     update::{DockMsg, Event, Msg, TimeMsg},
 };
 
-fn open(now: u64) -> State {
+fn page_at_time(now: u64) -> State {
     let mut state = State::new(Setup::default(), Theme::Auto, Lang::En);
     state.phase = Phase::Open;
     receive(&mut state, FromConductor::Frame(Box::new(frame(now))));
@@ -25,14 +25,14 @@ fn open(now: u64) -> State {
 }
 
 fn receive(state: &mut State, message: FromConductor) -> Vec<ToConductor> {
-    sent(state.update(Event::Conductor(Box::new(message)), 0.0))
+    sent_messages(state.update(Event::Conductor(Box::new(message)), 0.0))
 }
 
-fn does(state: &mut State, msg: Msg) -> Vec<ToConductor> {
-    sent(state.update(Event::Msg(msg), 0.0))
+fn dispatch(state: &mut State, msg: Msg) -> Vec<ToConductor> {
+    sent_messages(state.update(Event::Msg(msg), 0.0))
 }
 
-fn sent(effects: Vec<Effect>) -> Vec<ToConductor> {
+fn sent_messages(effects: Vec<Effect>) -> Vec<ToConductor> {
     let sent = effects.into_iter().filter_map(|effect| match effect {
         Effect::Send(message) => Some(*message),
         _ => None,
@@ -40,81 +40,87 @@ fn sent(effects: Vec<Effect>) -> Vec<ToConductor> {
     sent.collect()
 }
 
-fn goals(sent: &[ToConductor]) -> Vec<(AskId, Goal)> {
+fn seek_goals(sent: &[ToConductor]) -> Vec<(RequestId, Goal)> {
     let goal = |message: &ToConductor| match message {
         ToConductor::Replay {
-            ask,
+            id,
             job: ReplayJob::Go { to, .. },
-        } => Some((*ask, *to)),
+        } => Some((*id, *to)),
         _ => None,
     };
     sent.iter().filter_map(goal).collect()
 }
 
 /// A replay result for the moment at `now`.
-fn found(ask: AskId, now: u64) -> FromConductor {
+fn seek_result(id: RequestId, now: u64) -> FromConductor {
     let result = Ok(ReplayResult {
         frame: Some(Box::new(frame(now))),
         ..ReplayResult::default()
     });
-    FromConductor::Replay { ask, result }
+    FromConductor::Replay { id, result }
 }
 
-fn shown(state: &State) -> u64 {
+fn shown_time(state: &State) -> u64 {
     state.frame.as_ref().expect("a frame is shown").now.get()
 }
 
-const fn at(now: u64) -> Goal {
+const fn time_goal(now: u64) -> Goal {
     Goal::Time(VirtualTime::new(now))
 }
 
 #[test]
 fn seek_pauses_cluster_and_go_live_resumes() {
-    let mut state = open(9_000);
-    let sent = does(&mut state, Msg::Past(PastMsg::GoTo(at(4_000))));
+    let mut state = page_at_time(9_000);
+    let sent = dispatch(&mut state, Msg::Past(PastMsg::GoTo(time_goal(4_000))));
     assert_eq!(sent[0], ToConductor::Run(Run::Pause));
-    let asked = goals(&sent);
-    assert_eq!(asked[0].1, at(4_000));
-    receive(&mut state, found(asked[0].0, 4_000));
-    assert_eq!(shown(&state), 4_000);
+    let seeks = seek_goals(&sent);
+    assert_eq!(seeks[0].1, time_goal(4_000));
+    receive(&mut state, seek_result(seeks[0].0, 4_000));
+    assert_eq!(shown_time(&state), 4_000);
     // A frame of the live run does not change what is shown.
     receive(&mut state, FromConductor::Frame(Box::new(frame(9_500))));
-    assert_eq!(shown(&state), 4_000);
-    let sent = does(&mut state, Msg::Past(PastMsg::GoLive));
-    assert_eq!(shown(&state), 9_500);
+    assert_eq!(shown_time(&state), 4_000);
+    let sent = dispatch(&mut state, Msg::Past(PastMsg::GoLive));
+    assert_eq!(shown_time(&state), 9_500);
     assert!(sent.contains(&ToConductor::Run(Run::Play)), "{sent:?}");
 }
 
 #[test]
 fn only_latest_queued_seek_runs() {
-    let mut state = open(9_000);
-    let asked = goals(&does(&mut state, Msg::Past(PastMsg::GoTo(at(1_000)))));
-    for wish in [2_000, 3_000, 4_000] {
-        let sent = does(&mut state, Msg::Past(PastMsg::GoTo(at(wish))));
-        assert_eq!(goals(&sent), []);
+    let mut state = page_at_time(9_000);
+    let seeks = seek_goals(&dispatch(
+        &mut state,
+        Msg::Past(PastMsg::GoTo(time_goal(1_000))),
+    ));
+    for target in [2_000, 3_000, 4_000] {
+        let sent = dispatch(&mut state, Msg::Past(PastMsg::GoTo(time_goal(target))));
+        assert_eq!(seek_goals(&sent), []);
     }
-    let next = goals(&receive(&mut state, found(asked[0].0, 1_000)));
+    let next = seek_goals(&receive(&mut state, seek_result(seeks[0].0, 1_000)));
     assert_eq!(next.len(), 1);
-    assert_eq!(next[0].1, at(4_000));
+    assert_eq!(next[0].1, time_goal(4_000));
 }
 
 #[test]
 fn step_back_starts_from_current_event() {
-    let mut state = open(9_000);
+    let mut state = page_at_time(9_000);
     let event = state.frame.as_ref().expect("a frame is shown").event;
-    let first = goals(&does(&mut state, Msg::Past(PastMsg::GoTo(Goal::Back))));
+    let first = seek_goals(&dispatch(&mut state, Msg::Past(PastMsg::GoTo(Goal::Back))));
     assert_eq!(first[0].1, Goal::Event(event));
-    let next = goals(&receive(&mut state, found(first[0].0, 9_000)));
+    let next = seek_goals(&receive(&mut state, seek_result(first[0].0, 9_000)));
     assert_eq!(next[0].1, Goal::Back);
 }
 
 #[test]
 fn past_is_read_only() {
-    let mut state = open(9_000);
-    let asked = goals(&does(&mut state, Msg::Past(PastMsg::GoTo(at(4_000)))));
-    receive(&mut state, found(asked[0].0, 4_000));
+    let mut state = page_at_time(9_000);
+    let seeks = seek_goals(&dispatch(
+        &mut state,
+        Msg::Past(PastMsg::GoTo(time_goal(4_000))),
+    ));
+    receive(&mut state, seek_result(seeks[0].0, 4_000));
     let store = StoreId::new(1);
-    let sent = does(&mut state, Msg::Act(Action::Crash { store }));
+    let sent = dispatch(&mut state, Msg::Act(Action::Crash { store }));
     assert_eq!(sent, []);
     assert!(
         state
@@ -126,94 +132,104 @@ fn past_is_read_only() {
 
 #[test]
 fn shortcuts_work_in_past() {
-    let mut state = open(9_000);
-    let asked = goals(&does(&mut state, Msg::Past(PastMsg::GoTo(at(4_000)))));
-    receive(&mut state, found(asked[0].0, 4_000));
-    let does = |key: &str| {
+    let mut state = page_at_time(9_000);
+    let seeks = seek_goals(&dispatch(
+        &mut state,
+        Msg::Past(PastMsg::GoTo(time_goal(4_000))),
+    ));
+    receive(&mut state, seek_result(seeks[0].0, 4_000));
+    let shortcut = |key: &str| {
         let mut all = state.commands(state.selected.as_slice()).into_iter();
         let command = all.find(|command| state.command(*command).shortcut == key)?;
         state.availability(command).ok()
     };
-    assert_eq!(does(","), Some(Msg::Past(PastMsg::GoTo(Goal::Back))));
-    assert_eq!(does("."), Some(Msg::Time(TimeMsg::Step)));
-    assert_eq!(does("Y"), Some(Msg::Past(PastMsg::Why)));
-    assert_eq!(does("K"), None);
+    assert_eq!(shortcut(","), Some(Msg::Past(PastMsg::GoTo(Goal::Back))));
+    assert_eq!(shortcut("."), Some(Msg::Time(TimeMsg::Step)));
+    assert_eq!(shortcut("Y"), Some(Msg::Past(PastMsg::Why)));
+    assert_eq!(shortcut("K"), None);
 }
 
 #[test]
 fn failed_seek_notifies_and_stays_live() {
-    let mut state = open(9_000);
-    let asked = goals(&does(&mut state, Msg::Past(PastMsg::GoTo(at(4_000)))));
+    let mut state = page_at_time(9_000);
+    let seeks = seek_goals(&dispatch(
+        &mut state,
+        Msg::Past(PastMsg::GoTo(time_goal(4_000))),
+    ));
     let reason = "another engine".to_owned();
     let result = Err(ReplayError::Diverged { reason });
-    let ask = asked[0].0;
-    receive(&mut state, FromConductor::Replay { ask, result });
+    let id = seeks[0].0;
+    receive(&mut state, FromConductor::Replay { id, result });
     assert!(state.past.is_none());
-    assert_eq!(shown(&state), 9_000);
+    assert_eq!(shown_time(&state), 9_000);
     assert_eq!(state.notices.len(), 1);
 }
 
 /// A page that shows a run from 1,000 to 901,000.
-fn watching() -> State {
-    watching_from(901_000)
+fn page_with_scene() -> State {
+    page_with_scene_at(901_000)
 }
 
-/// Like `watching`, but opened at `moment`.
-fn watching_from(moment: u64) -> State {
-    let mut state = open(9_000);
+/// Like `page_with_scene`, but opened at `moment`.
+fn page_with_scene_at(moment: u64) -> State {
+    let mut state = page_at_time(9_000);
     let run = OtherRun::Scene("election".to_owned());
-    let sent = does(&mut state, Msg::Past(PastMsg::Open(run)));
-    let [ToConductor::Watch { ask, .. }] = sent[..] else {
+    let sent = dispatch(&mut state, Msg::Past(PastMsg::Open(run)));
+    let [ToConductor::Watch { id, .. }] = sent[..] else {
         panic!("{sent:?}");
     };
-    let FromConductor::Replay { result, .. } = found(ask, moment) else {
-        panic!("it is an answer");
+    let FromConductor::Replay { result, .. } = seek_result(id, moment) else {
+        panic!("expected a replay result");
     };
-    let film = vec![frame(1_000), frame(901_000)];
-    let result = result.map(|result| ReplayResult { film, ..result });
-    receive(&mut state, FromConductor::Replay { ask, result });
+    let frames = vec![frame(1_000), frame(901_000)];
+    let result = result.map(|result| ReplayResult { frames, ..result });
+    receive(&mut state, FromConductor::Replay { id, result });
     state
 }
 
 #[test]
 fn recording_plays_to_end_and_stays_open() {
-    let mut state = watching();
-    assert_eq!(shown(&state), 901_000);
+    let mut state = page_with_scene();
+    assert_eq!(shown_time(&state), 901_000);
     let play = Msg::Time(TimeMsg::PlayOrPause);
-    let asked = goals(&does(&mut state, play));
-    assert_eq!(asked[0].1, at(1_000));
-    let begun = Event::Conductor(Box::new(found(asked[0].0, 1_000)));
-    assert!(state.update(begun, 0.0).contains(&Effect::PlayOn));
+    let seeks = seek_goals(&dispatch(&mut state, play));
+    assert_eq!(seeks[0].1, time_goal(1_000));
+    let started = Event::Conductor(Box::new(seek_result(seeks[0].0, 1_000)));
+    assert!(
+        state
+            .update(started, 0.0)
+            .contains(&Effect::AdvancePlayback)
+    );
     assert!(state.running());
     // Scenes play at 0.1×, so 100 ms of real time advance the run by 10 ms.
-    let asked = goals(&sent(state.update(Event::PlayOn, 100.0)));
-    assert_eq!(asked[0].1, at(11_000));
-    let end = Event::Conductor(Box::new(found(asked[0].0, 901_000)));
-    assert!(!state.update(end, 200.0).contains(&Effect::PlayOn));
+    let seeks = seek_goals(&sent_messages(state.update(Event::AdvancePlayback, 100.0)));
+    assert_eq!(seeks[0].1, time_goal(11_000));
+    let end = Event::Conductor(Box::new(seek_result(seeks[0].0, 901_000)));
+    assert!(!state.update(end, 200.0).contains(&Effect::AdvancePlayback));
     assert!(!state.running());
-    assert_eq!(shown(&state), 901_000);
+    assert_eq!(shown_time(&state), 901_000);
     assert!(state.past.is_some());
 }
 
 #[test]
 fn scene_opens_and_plays_from_key_moment() {
-    let mut state = watching_from(400_000);
-    assert_eq!(shown(&state), 400_000);
+    let mut state = page_with_scene_at(400_000);
+    assert_eq!(shown_time(&state), 400_000);
     let play = Event::Msg(Msg::Time(TimeMsg::PlayOrPause));
-    assert!(state.update(play, 0.0).contains(&Effect::PlayOn));
-    let asked = goals(&sent(state.update(Event::PlayOn, 100.0)));
-    assert_eq!(asked[0].1, at(410_000), "a tenth of real time");
+    assert!(state.update(play, 0.0).contains(&Effect::AdvancePlayback));
+    let seeks = seek_goals(&sent_messages(state.update(Event::AdvancePlayback, 100.0)));
+    assert_eq!(seeks[0].1, time_goal(410_000), "a tenth of real time");
 }
 
 #[test]
 fn log_scene_expands_dock_in_short_window() {
-    let mut state = watching();
+    let mut state = page_with_scene();
     state.window.low = true;
     for (scene, is_folded) in [("election", true), ("figure-8", false)] {
         state.scene = Some(scene);
         assert_eq!(state.is_folded(), is_folded, "{scene}");
     }
-    does(&mut state, Msg::Past(PastMsg::GoLive));
+    dispatch(&mut state, Msg::Past(PastMsg::GoLive));
     assert!(state.is_folded());
     let mut state = in_lesson(StepState::Reading);
     state.window.low = true;
@@ -225,44 +241,47 @@ fn log_scene_expands_dock_in_short_window() {
 
 #[test]
 fn jump_to_end_stays_in_recording() {
-    let mut state = watching();
-    let asked = goals(&does(&mut state, Msg::Past(PastMsg::GoTo(at(1_000)))));
-    receive(&mut state, found(asked[0].0, 1_000));
+    let mut state = page_with_scene();
+    let seeks = seek_goals(&dispatch(
+        &mut state,
+        Msg::Past(PastMsg::GoTo(time_goal(1_000))),
+    ));
+    receive(&mut state, seek_result(seeks[0].0, 1_000));
     let end = Msg::Dock(DockMsg::Viewport(ViewportChange::Live));
-    let asked = goals(&does(&mut state, end));
-    assert_eq!(asked[0].1, at(901_000));
+    let seeks = seek_goals(&dispatch(&mut state, end));
+    assert_eq!(seeks[0].1, time_goal(901_000));
     assert!(state.shows_recording());
 }
 
 #[test]
 fn recording_speed_is_independent_of_cluster() {
-    let mut state = watching();
-    assert_eq!(state.speed(), 100, "a scene has its own");
-    assert_eq!(does(&mut state, Msg::Time(TimeMsg::Speed(500))), []);
+    let mut state = page_with_scene();
+    assert_eq!(state.speed(), 100, "scenes have their own speed");
+    assert_eq!(dispatch(&mut state, Msg::Time(TimeMsg::Speed(500))), []);
     assert_eq!(state.speed(), 500);
-    does(&mut state, Msg::Past(PastMsg::GoLive));
+    dispatch(&mut state, Msg::Past(PastMsg::GoLive));
     assert_eq!(state.speed(), 1_000);
 }
 
 #[test]
 fn escape_does_not_close_recording() {
-    let mut state = watching();
-    does(&mut state, Msg::Close);
+    let mut state = page_with_scene();
+    dispatch(&mut state, Msg::Close);
     assert!(state.shows_recording());
-    does(&mut state, Msg::Past(PastMsg::GoLive));
+    dispatch(&mut state, Msg::Past(PastMsg::GoLive));
     assert!(!state.shows_recording());
 }
 
 #[test]
 fn continued_scene_uses_default_timeouts() {
-    let mut state = watching();
-    let usual = state.settings();
+    let mut state = page_with_scene();
+    let defaults = state.settings();
     let frame = Rc::make_mut(state.frame.as_mut().expect("a frame"));
     frame.settings.election_ticks = 1_000;
     frame.settings.client_timeout_ms = 60_000;
-    assert_eq!(state.settings_to_continue(), Some(usual));
+    assert_eq!(state.settings_to_continue(), Some(defaults));
     // Settings that the user chose for their own cluster are kept.
-    does(&mut state, Msg::Past(PastMsg::GoLive));
+    dispatch(&mut state, Msg::Past(PastMsg::GoLive));
     let frame = Rc::make_mut(state.frame.as_mut().expect("a frame"));
     frame.settings.election_ticks = 1_000;
     let kept = state.settings_to_continue().expect("a frame");
@@ -271,11 +290,14 @@ fn continued_scene_uses_default_timeouts() {
 
 #[test]
 fn scene_part_follows_shown_moment() {
-    let mut state = watching_from(400_000);
+    let mut state = page_with_scene_at(400_000);
     assert_eq!(state.scene_part(), Some(ScenePart::Subject));
     assert_eq!(state.scene_moment(), Some(("election", None)));
-    let asked = goals(&does(&mut state, Msg::Past(PastMsg::GoTo(at(500_000)))));
-    receive(&mut state, found(asked[0].0, 500_000));
+    let seeks = seek_goals(&dispatch(
+        &mut state,
+        Msg::Past(PastMsg::GoTo(time_goal(500_000))),
+    ));
+    receive(&mut state, seek_result(seeks[0].0, 500_000));
     assert_eq!(state.scene_part(), Some(ScenePart::After));
     let moment = Some("0.500000".to_owned());
     assert_eq!(state.scene_moment(), Some(("election", moment)));
@@ -283,29 +305,29 @@ fn scene_part_follows_shown_moment() {
 
 #[test]
 fn next_at_end_keeps_scene_open() {
-    let mut state = watching_from(400_000);
+    let mut state = page_with_scene_at(400_000);
     state.update_presenter(Present::Enter);
     for to in [901_000, 400_000, 901_000] {
         let step = match to {
-            400_000 => Present::Before,
+            400_000 => Present::Previous,
             _ => Present::Next,
         };
-        let asked = goals(&sent(state.update_presenter(step)));
-        assert_eq!(asked[0].1, at(to));
-        receive(&mut state, found(asked[0].0, to));
+        let seeks = seek_goals(&sent_messages(state.update_presenter(step)));
+        assert_eq!(seeks[0].1, time_goal(to));
+        receive(&mut state, seek_result(seeks[0].0, to));
     }
     assert_eq!(state.update_presenter(Present::Next), []);
     assert!(state.shows_recording());
 }
 
 /// A replay result for a newly opened run.
-fn replay_result(ask: AskId) -> FromConductor {
-    let film = vec![frame(1_000), frame(901_000)];
+fn replay_result(id: RequestId) -> FromConductor {
+    let frames = vec![frame(1_000), frame(901_000)];
     let result = Ok(ReplayResult {
-        film,
+        frames,
         ..ReplayResult::default()
     });
-    FromConductor::Replay { ask, result }
+    FromConductor::Replay { id, result }
 }
 
 #[test]
@@ -314,23 +336,26 @@ fn late_run_is_ignored_after_navigation() {
     let crash = Action::Crash {
         store: StoreId::new(1),
     };
-    let turns = [
+    let navigations = [
         ("Escape", Msg::Close),
         ("the present", Msg::Past(PastMsg::GoLive)),
         ("a crash", Msg::Act(crash)),
-        ("an earlier moment", Msg::Past(PastMsg::GoTo(at(4_000)))),
+        (
+            "an earlier moment",
+            Msg::Past(PastMsg::GoTo(time_goal(4_000))),
+        ),
         ("a question", Msg::Past(PastMsg::Why)),
         ("another run", scenario()),
     ];
     let mut replaced = Vec::new();
-    for (name, turn) in turns {
-        let mut state = open(9_000);
-        let sent = does(&mut state, scenario());
-        let [ToConductor::Watch { ask, .. }] = sent[..] else {
+    for (name, msg) in navigations {
+        let mut state = page_at_time(9_000);
+        let sent = dispatch(&mut state, scenario());
+        let [ToConductor::Watch { id, .. }] = sent[..] else {
             panic!("{sent:?}");
         };
-        let ends = does(&mut state, turn);
-        receive(&mut state, replay_result(ask));
+        let ends = dispatch(&mut state, msg);
+        receive(&mut state, replay_result(id));
         if state.shows_recording() || !ends.contains(&ToConductor::EndWatch) {
             replaced.push(name);
         }
@@ -340,7 +365,7 @@ fn late_run_is_ignored_after_navigation() {
 
 #[test]
 fn playback_does_not_close_comparison() {
-    let mut state = watching_from(400_000);
+    let mut state = page_with_scene_at(400_000);
     state.shown_bug = Some(ShownBug {
         title: String::new(),
         effect: String::new(),
@@ -353,19 +378,19 @@ fn playback_does_not_close_comparison() {
         is_linked: false,
     });
     state.update(Event::Msg(Msg::Time(TimeMsg::PlayOrPause)), 0.0);
-    let sent = does(&mut state, Msg::Past(PastMsg::Compare));
-    let [ToConductor::Replay { ask, .. }] = sent[..] else {
+    let sent = dispatch(&mut state, Msg::Past(PastMsg::Compare));
+    let [ToConductor::Replay { id, .. }] = sent[..] else {
         panic!("{sent:?}");
     };
     let compared = Compared {
-        films: [vec![frame(1_000)], vec![frame(1_000)]],
+        runs: [vec![frame(1_000)], vec![frame(1_000)]],
         difference: None,
     };
     let result = Ok(ReplayResult {
         compared: Some(compared.into()),
         ..ReplayResult::default()
     });
-    receive(&mut state, FromConductor::Replay { ask, result });
-    state.update(Event::PlayOn, 100.0);
+    receive(&mut state, FromConductor::Replay { id, result });
+    state.update(Event::AdvancePlayback, 100.0);
     assert!(state.comparison.is_some());
 }

@@ -17,7 +17,7 @@ use super::*;
 use crate::{
     commands::{
         self,
-        tests::{acts, page},
+        tests::{dispatch_actions, open_page},
     },
     state::{
         appearance::{Lang, Theme},
@@ -36,7 +36,7 @@ const EXERCISE: [(&str, &str); 3] = [
     ("scenario", "a.toml"),
 ];
 
-fn load(pairs: &[(&str, &str)], place: Option<Place>) -> State {
+fn load_page(pairs: &[(&str, &str)], place: Option<Place>) -> State {
     let pairs = pairs
         .iter()
         .map(|&(name, text)| (name.to_owned(), text.to_owned()));
@@ -47,7 +47,7 @@ fn load(pairs: &[(&str, &str)], place: Option<Place>) -> State {
     state
 }
 
-fn sent(effects: Vec<Effect>) -> Vec<ToConductor> {
+fn sent_messages(effects: Vec<Effect>) -> Vec<ToConductor> {
     let message = |effect| match effect {
         Effect::Send(message) => Some(*message),
         _ => None,
@@ -56,14 +56,14 @@ fn sent(effects: Vec<Effect>) -> Vec<ToConductor> {
 }
 
 fn receive(state: &mut State, message: FromConductor) -> Vec<ToConductor> {
-    sent(state.update(Event::Conductor(Box::new(message)), 0.0))
+    sent_messages(state.update(Event::Conductor(Box::new(message)), 0.0))
 }
 
 /// Opens the cluster, and returns what the page sends up to its first frame.
-fn open(state: &mut State, resumed: bool, first: Frame) -> Vec<ToConductor> {
+fn open_cluster(state: &mut State, resumed: bool, first: Frame) -> Vec<ToConductor> {
     let (cluster, disks) = (state.setup.cluster.clone(), DiskKind::IndexedDb);
-    let mut all = sent(state.open(false));
-    all.extend(receive(
+    let mut messages = sent_messages(state.open(false));
+    messages.extend(receive(
         state,
         FromConductor::Opened {
             cluster,
@@ -71,55 +71,55 @@ fn open(state: &mut State, resumed: bool, first: Frame) -> Vec<ToConductor> {
             disks,
         },
     ));
-    all.extend(receive(state, FromConductor::Frame(Box::new(first))));
-    all
+    messages.extend(receive(state, FromConductor::Frame(Box::new(first))));
+    messages
 }
 
-fn paused(now: u64) -> Frame {
+fn paused_frame(now: u64) -> Frame {
     let mut frame = frame(now);
     frame.pace.running = false;
     frame
 }
 
 /// The first frame after a reload of a cluster that was paused at `now`.
-fn restarted(now: u64) -> Frame {
+fn restarted_frame(now: u64) -> Frame {
     let event = EventId { segment: 2, seq: 0 };
     Frame {
         event,
-        ..paused(now)
+        ..paused_frame(now)
     }
 }
 
-fn job(all: &[ToConductor]) -> Option<(u32, &ReplayJob)> {
-    all.iter().find_map(|message| match message {
+fn find_job(messages: &[ToConductor]) -> Option<(u32, &ReplayJob)> {
+    messages.iter().find_map(|message| match message {
         ToConductor::Replay {
-            ask,
+            id,
             job: job @ (ReplayJob::Go { .. } | ReplayJob::Share { .. }),
-        } => Some((*ask, job)),
+        } => Some((*id, job)),
         _ => None,
     })
 }
 
 #[test]
 fn paused_cluster_shows_its_last_moment_and_takes_commands() {
-    let mut before = paused(5_000);
-    (before.pace.asked_permille, before.region.id) = (100, RegionId::new(4));
-    let mut old = page(before.clone());
+    let mut before = paused_frame(5_000);
+    (before.pace.requested_permille, before.region.id) = (100, RegionId::new(4));
+    let mut old = open_page(before.clone());
     (old.selected, old.inspector.tab, old.dock.panel) = (Some(S3), Tab::Log, Panel::Client);
 
-    let mut state = load(&[], old.place());
-    let all = open(&mut state, true, restarted(5_000));
+    let mut state = load_page(&[], old.place());
+    let messages = open_cluster(&mut state, true, restarted_frame(5_000));
     assert!(matches!(
-        all[0],
+        messages[0],
         ToConductor::Open {
             is_paused: true,
             ..
         }
     ));
-    assert!(all.contains(&ToConductor::Run(Run::Speed(100))));
-    assert!(all.contains(&ToConductor::Show(before.region.id)));
-    assert!(!all.contains(&ToConductor::Run(Run::Play)));
-    let (ask, go) = job(&all).expect("the page requests the moment");
+    assert!(messages.contains(&ToConductor::Run(Run::Speed(100))));
+    assert!(messages.contains(&ToConductor::Show(before.region.id)));
+    assert!(!messages.contains(&ToConductor::Run(Run::Play)));
+    let (id, go) = find_job(&messages).expect("the page requests the moment");
     let to = Goal::Moment(ReplayMoment {
         event: before.event,
         now: Some(before.now),
@@ -140,36 +140,46 @@ fn paused_cluster_shows_its_last_moment_and_takes_commands() {
         frame: Some(Box::new(before)),
         ..ReplayResult::default()
     });
-    receive(&mut state, FromConductor::Replay { ask, result });
+    receive(&mut state, FromConductor::Replay { id, result });
     assert!(state.shows_moment_before_reload());
-    let crash = acts(&mut state, Msg::Run(commands::CRASH.on(S3)));
+    let crash = dispatch_actions(&mut state, Msg::Run(commands::CRASH.on(S3)));
     assert_eq!(crash, [Action::Crash { store: S3 }]);
     assert!(state.past.is_none());
 }
 
 #[test]
 fn place_of_another_run_is_not_applied() {
-    let place = page(paused(5_000)).place();
-    let all = open(&mut load(&[], place.clone()), true, restarted(9_000_000));
-    assert_eq!(job(&all), None, "another tab has run the cluster");
-    let all = open(&mut load(&[], place.clone()), false, frame(0));
-    assert!(all.contains(&ToConductor::Run(Run::Play)), "it is new");
-    assert_eq!(load(&[("embed", "1")], place).place(), None);
+    let place = open_page(paused_frame(5_000)).place();
+    let messages = open_cluster(
+        &mut load_page(&[], place.clone()),
+        true,
+        restarted_frame(9_000_000),
+    );
+    assert_eq!(find_job(&messages), None, "another tab has run the cluster");
+    let messages = open_cluster(&mut load_page(&[], place.clone()), false, frame(0));
+    assert!(
+        messages.contains(&ToConductor::Run(Run::Play)),
+        "a new cluster should start running"
+    );
+    assert_eq!(load_page(&[("embed", "1")], place).place(), None);
 }
 
 #[test]
 fn hostile_place_is_harmless() {
-    let mut place = page(paused(5_000)).place().expect("a place");
+    let mut place = open_page(paused_frame(5_000)).place().expect("a place");
     let text = place.encode();
     for end in 0..text.len() {
         assert_eq!(Place::decode(&text[..end]), None);
     }
     (place.speed, place.selected) = (u32::MAX, Some(StoreId::new(1 << 50)));
     place.moment.as_mut().expect("a moment").now = VirtualTime::new(1 << 50);
-    let mut state = load(&[], Some(place));
-    let all = open(&mut state, true, restarted(5_000));
-    assert!(all.contains(&ToConductor::Run(Run::Speed(10_000))));
-    assert_eq!((job(&all), state.selected), (None, Some(StoreId::new(1))));
+    let mut state = load_page(&[], Some(place));
+    let messages = open_cluster(&mut state, true, restarted_frame(5_000));
+    assert!(messages.contains(&ToConductor::Run(Run::Speed(10_000))));
+    assert_eq!(
+        (find_job(&messages), state.selected),
+        (None, Some(StoreId::new(1)))
+    );
 }
 
 #[test]
@@ -179,25 +189,25 @@ fn lesson_step_is_kept_in_the_url() {
     view.step = 2;
     let effects = state.update(Event::Lesson(FromLesson::Show(view)), 0.0);
     let url = "?cluster=default&lesson=partition&step=3".to_owned();
-    assert!(effects.contains(&Effect::Address(url)), "{effects:?}");
+    assert!(effects.contains(&Effect::ReplaceUrl(url)), "{effects:?}");
 }
 
-fn exercise(place: Option<Place>) -> (State, Vec<ToConductor>) {
-    let mut state = load(&EXERCISE, place);
-    state.host.scene = Scene::read("\"campaign S1\"");
-    let all = open(&mut state, false, paused(5_000));
-    (state, all)
+fn open_exercise(place: Option<Place>) -> (State, Vec<ToConductor>) {
+    let mut state = load_page(&EXERCISE, place);
+    state.host.scene = Scene::parse("\"campaign S1\"");
+    let messages = open_cluster(&mut state, false, paused_frame(5_000));
+    (state, messages)
 }
 
 fn solved_exercise() -> Option<Place> {
-    let (mut state, _) = exercise(None);
-    let all = receive(&mut state, FromConductor::Scripted(Ok(false)));
-    let (ask, _) = job(&all).expect("the page requests the recording");
+    let (mut state, _) = open_exercise(None);
+    let messages = receive(&mut state, FromConductor::Scripted(Ok(false)));
+    let (id, _) = find_job(&messages).expect("the page requests the recording");
     let result = Ok(ReplayResult {
         link: vec![7],
         ..ReplayResult::default()
     });
-    receive(&mut state, FromConductor::Replay { ask, result });
+    receive(&mut state, FromConductor::Replay { id, result });
     let mut place = state.place()?;
     place.exercise.as_mut()?.is_reached = Some(true);
     Some(place)
@@ -205,12 +215,13 @@ fn solved_exercise() -> Option<Place> {
 
 #[test]
 fn exercise_continues_after_a_reload_until_it_is_reset() {
-    let (mut state, all) = exercise(solved_exercise());
+    let (mut state, messages) = open_exercise(solved_exercise());
     assert_eq!(state.role(), "continued");
-    assert!(matches!(&all[0], ToConductor::Open { recording: Some(run), .. } if *run == [7]));
+    assert!(matches!(&messages[0], ToConductor::Open { recording: Some(run), .. } if *run == [7]));
     assert!(
-        !all.iter()
-            .any(|one| matches!(one, ToConductor::Script { .. }))
+        !messages
+            .iter()
+            .any(|message| matches!(message, ToConductor::Script { .. }))
     );
     receive(&mut state, FromConductor::Scripted(Ok(true)));
     assert!(state.can_submit());
@@ -227,7 +238,7 @@ fn exercise_restarts_if_its_saved_run_is_damaged() {
         Event::Conductor(Box::new(refused)),
         Event::Died("panic".to_owned()),
     ] {
-        let (mut state, _) = exercise(solved_exercise());
+        let (mut state, _) = open_exercise(solved_exercise());
         assert_eq!(state.update(event, 0.0), [Effect::StartWorker]);
         assert_eq!((state.role(), state.notices.len()), ("simulated", 1));
     }

@@ -11,7 +11,7 @@ use crate::{
     },
     update::ClientMsg,
     view::{
-        context::{ViewContext, yes},
+        context::{ViewContext, bool_attr},
         select::Select,
     },
 };
@@ -25,62 +25,70 @@ pub fn client(cx: ViewContext<'_>) -> Html {
     let draft = &cx.state.client;
     html! {
         <form class="client" autocomplete="off"
-            onsubmit={cx.sent(ClientMsg::Submit(CommandKind::Put))}>
+            onsubmit={cx.on_submit(ClientMsg::Submit(CommandKind::Put))}>
             <div class="cl-row">
-                { text(cx, Field::Key, "client-key", &draft.key, "client-key-hint") }
-                { via(cx) }
+                { render_text_field(cx, Field::Key, "client-key", &draft.key, "client-key-hint") }
+                { render_store_select(cx) }
             </div>
             <div class="cl-row">
-                { text(cx, Field::Value, "client-value", &draft.value, "client-value-hint") }
+                { render_text_field(cx, Field::Value, "client-value", &draft.value,
+                    "client-value-hint") }
                 <button type="submit" class="btn primary" data-testid="client-put"
-                    disabled={closed(cx)}>{ cx.t("client-put") }</button>
+                    disabled={is_form_disabled(cx)}>{ cx.t("client-put") }</button>
             </div>
             <div class="cl-row">
-                { text(cx, Field::Expected, "client-expected", &draft.expected,
+                { render_text_field(cx, Field::Expected, "client-expected", &draft.expected,
                     "client-expected-hint") }
-                { button(cx, CommandKind::CompareAndSet, "client-compare-and-set") }
+                { render_command_button(cx, CommandKind::CompareAndSet, "client-compare-and-set") }
             </div>
             <div class="cl-row cl-verbs">
-                { button(cx, CommandKind::Append, "client-append") }
-                { button(cx, CommandKind::Get, "client-get") }
-                { button(cx, CommandKind::Delete, "client-delete") }
-                { family(cx) }
+                { render_command_button(cx, CommandKind::Append, "client-append") }
+                { render_command_button(cx, CommandKind::Get, "client-get") }
+                { render_command_button(cx, CommandKind::Delete, "client-delete") }
+                { render_cf_select(cx) }
             </div>
             <div class="cl-row">
-                { text(cx, Field::End, "client-end", &draft.end, "client-end-hint") }
-                { text(cx, Field::Limit, "client-limit", &draft.limit, "client-limit-hint") }
-                { button(cx, CommandKind::Scan, "client-scan") }
+                { render_text_field(cx, Field::End, "client-end", &draft.end, "client-end-hint") }
+                { render_text_field(cx, Field::Limit, "client-limit", &draft.limit,
+                    "client-limit-hint") }
+                { render_command_button(cx, CommandKind::Scan, "client-scan") }
             </div>
-            { error(cx) }
+            { render_error(cx) }
         </form>
     }
 }
 
-fn closed(cx: ViewContext<'_>) -> bool {
+fn is_form_disabled(cx: ViewContext<'_>) -> bool {
     cx.state.phase != Phase::Open || !cx.state.setup.options.allows(Permission::Client)
 }
 
-fn text(cx: ViewContext<'_>, field: Field, id: &'static str, value: &str, hint: &str) -> Html {
-    let words = cx.t(hint);
+fn render_text_field(
+    cx: ViewContext<'_>,
+    field: Field,
+    id: &'static str,
+    value: &str,
+    hint: &str,
+) -> Html {
+    let label = cx.t(hint);
     html! {
-        <input type="text" class={classes!("in", id)} data-testid={id} placeholder={words.clone()}
-            title={words.clone()} aria-label={words} value={value.to_owned()} spellcheck="false"
-            autocapitalize="off" oninput={cx.typed(move |text| ClientMsg::Edit(field, text))}
-            onkeydown={cx.entered(ClientMsg::Submit(field.kind()))} />
+        <input type="text" class={classes!("in", id)} data-testid={id} placeholder={label.clone()}
+            title={label.clone()} aria-label={label} value={value.to_owned()} spellcheck="false"
+            autocapitalize="off" oninput={cx.on_input(move |text| ClientMsg::Edit(field, text))}
+            onkeydown={cx.on_enter(ClientMsg::Submit(field.kind()))} />
     }
 }
 
-fn button(cx: ViewContext<'_>, kind: CommandKind, key: &'static str) -> Html {
-    let offered = cx.state.client.offers(kind);
+fn render_command_button(cx: ViewContext<'_>, kind: CommandKind, key: &'static str) -> Html {
+    let offered = cx.state.client.supports(kind);
     let title = (!offered).then(|| cx.t("client-default-family-only"));
     html! {
         <button type="button" class="btn" data-testid={key} {title}
-            disabled={closed(cx)} aria-disabled={yes(!offered)}
+            disabled={is_form_disabled(cx)} aria-disabled={bool_attr(!offered)}
             onclick={cx.on(ClientMsg::Submit(kind))}>{ cx.t(key) }</button>
     }
 }
 
-fn via(cx: ViewContext<'_>) -> Html {
+fn render_store_select(cx: ViewContext<'_>) -> Html {
     let value = cx.state.client.via.map(|store| store.get().to_string());
     let option = |store: types::id::StoreId| {
         html! {
@@ -92,30 +100,31 @@ fn via(cx: ViewContext<'_>) -> Html {
     html! {
         <Select id="client-via" class="in via" label={cx.t("client-via")}
             value={value.unwrap_or_default()}
-            onchange={cx.chosen(|text| ClientMsg::Edit(Field::Via, text))}>
+            onchange={cx.on_change(|text| ClientMsg::Edit(Field::Via, text))}>
             <option value="">{ cx.t("client-via-leader") }</option>
             { for cx.state.stores().into_iter().map(option) }
         </Select>
     }
 }
 
-fn family(cx: ViewContext<'_>) -> Html {
+fn render_cf_select(cx: ViewContext<'_>) -> Html {
     let option = |cf: ColumnFamily| html! { <option value={cf.name()}>{ cf.name() }</option> };
     html! {
         <Select id="client-family" class="in via" label={cx.t("client-family")}
             value={cx.state.client.cf.name()}
-            onchange={cx.chosen(|text| ClientMsg::Edit(Field::Family, text))}>
+            onchange={cx.on_change(|text| ClientMsg::Edit(Field::Family, text))}>
             { for ColumnFamily::ALL.into_iter().map(option) }
         </Select>
     }
 }
 
-fn error(cx: ViewContext<'_>) -> Html {
+fn render_error(cx: ViewContext<'_>) -> Html {
     let Some(misuse) = &cx.state.client.error else {
         return Html::default();
     };
     html! {
         <p class="cl-error" role="alert" data-testid="client-error"
-            data-misuse={variants::misuse_name(misuse)}>{ cx.say(&variants::misuse(misuse)) }</p>
+            data-misuse={variants::misuse_name(misuse)}>
+            { cx.format(&variants::describe_misuse(misuse)) }</p>
     }
 }

@@ -7,7 +7,7 @@ use yew::prelude::*;
 use crate::{
     i18n::{
         Arg, Message, facts,
-        format::{grouped, seconds},
+        format::{group_digits, seconds},
         variants,
     },
     state::feed::{Filter, Kind, Line, Repeats, What},
@@ -21,18 +21,18 @@ use crate::{
 };
 
 /// How many lines are shown at first, and how many more each click adds.
-const SHOWN: usize = 60;
-const MORE: usize = 200;
+const INITIAL_LINES: usize = 60;
+const LINES_PER_PAGE: usize = 200;
 
 /// The filters for a store and for a kind of event.
 pub fn controls(cx: ViewContext<'_>) -> Html {
     let filter = cx.state.dock.filter;
-    let by_store = cx.chosen(move |text| {
+    let by_store = cx.on_change(move |text| {
         let number: Option<u64> = text.parse().ok();
         let store = number.and_then(|number| StoreId::try_from(number).ok());
         Msg::Dock(DockMsg::Filter(Filter { store, ..filter }))
     });
-    let by_kind = cx.chosen(move |text| {
+    let by_kind = cx.on_change(move |text| {
         let kind = Kind::ALL.into_iter().find(|kind| kind.name() == text);
         Msg::Dock(DockMsg::Filter(Filter { kind, ..filter }))
     });
@@ -41,7 +41,7 @@ pub fn controls(cx: ViewContext<'_>) -> Html {
     };
     let kind = |kind: Kind| {
         let key = match kind {
-            Kind::Yours => "feed-kind-yours",
+            Kind::User => "feed-kind-yours",
             Kind::Elections => "feed-kind-elections",
             Kind::Log => "feed-kind-log",
             Kind::Members => "feed-kind-members",
@@ -71,15 +71,15 @@ pub fn feed(cx: ViewContext<'_>) -> Html {
     let filter = cx.state.dock.filter;
     let lines = cx.state.feed.lines.iter();
     let mut lines = lines
-        .filter(|line| line.fits(filter) && !cx.state.is_secret(&line.what))
+        .filter(|line| line.matches(filter) && !cx.state.reveals_bug(&line.what))
         .peekable();
     if lines.peek().is_none() {
         return html! { <p class="empty">{ cx.t("feed-empty") }</p> };
     }
-    let shown = lines.by_ref().take(SHOWN + filter.older);
-    let shown: Vec<Html> = shown.map(|one| line(cx, one)).collect();
+    let shown = lines.by_ref().take(INITIAL_LINES + filter.older);
+    let shown: Vec<Html> = shown.map(|one| render_line(cx, one)).collect();
     let older = Msg::Dock(DockMsg::Filter(Filter {
-        older: filter.older + MORE,
+        older: filter.older + LINES_PER_PAGE,
         ..filter
     }));
     html! {
@@ -94,7 +94,7 @@ pub fn feed(cx: ViewContext<'_>) -> Html {
     }
 }
 
-fn line(cx: ViewContext<'_>, line: &Line) -> Html {
+fn render_line(cx: ViewContext<'_>, line: &Line) -> Html {
     let Some(frame) = &cx.state.frame else {
         return Html::default();
     };
@@ -102,48 +102,50 @@ fn line(cx: ViewContext<'_>, line: &Line) -> Html {
     match &line.what {
         What::Fact(fact) => {
             let term = facts::term(&fact.fact.body).map(term_class);
-            let words = match &line.repeats {
-                Some(repeats) => repeated(cx, line, repeats),
-                None => cx.say(&facts::sentence(fact, frame, &cx.state.feed.peers)),
+            let text = match &line.repeats {
+                Some(repeats) => repeat_text(cx, line, repeats),
+                None => cx.format(&facts::describe(fact, frame, &cx.state.feed.peers)),
             };
             let count = line.repeats.as_ref().map_or(1, |repeats| repeats.count);
             html! {
                 <li key={line.number} data-testid="fact" onclick={show}
                     data-store={fact.store.get().to_string()} data-count={count.to_string()}
                     data-fact={facts::name(&fact.fact.body)}>
-                    { time(cx, line.at) }
+                    { render_time(cx, line.at) }
                     <i class={classes!("fd-dot", term)} aria-hidden="true"></i>
                     <b>{ fact.store.to_string() }</b>
                     <span>
-                        if frame.regions.len() > 1 && fact.fact.of_region().is_some() {
+                        if frame.regions.len() > 1 && fact.fact.scope_region().is_some() {
                             <em class={classes!("fd-region",
                                 cx.state.region_class(fact.fact.region))}>
                                 { fact.fact.region.to_string() }
                             </em>
                         }
-                        { words }
-                        if fact.fact.body.has_reasons() && fact.fact.region == frame.region.id
+                        { text }
+                        if fact.fact.body.is_explainable() && fact.fact.region == frame.region.id
                             && fact.at <= frame.now {
                             { " " }
-                            { why::ask(cx, WhyTopic::Report(fact.store, fact.fact.cause)) }
+                            { why::why_button(cx, WhyTopic::Report(fact.store, fact.fact.cause)) }
                         }
                     </span>
                 </li>
             }
         }
-        What::Action(action) => your_action(cx, line, &variants::action(action)),
-        What::Ways { shut, opened } => your_action(cx, line, &variants::ways(shut, opened)),
+        What::Action(action) => render_user_action(cx, line, &variants::describe_action(action)),
+        What::Links { blocked, unblocked } => {
+            render_user_action(cx, line, &variants::describe_links(blocked, unblocked))
+        }
         What::Late(store) => html! {
             <li key={line.number} data-testid="late" data-store={store.get().to_string()}
                 onclick={show}>
-                { time(cx, line.at) }<i class="fd-dot" aria-hidden="true"></i>
+                { render_time(cx, line.at) }<i class="fd-dot" aria-hidden="true"></i>
                 <b>{ store.to_string() }</b>
                 <span>{ cx.t("feed-late") }</span>
             </li>
         },
         What::Skipped(count) => html! {
             <li key={line.number} class="is-skipped" onclick={show}>
-                { time(cx, line.at) }<i class="fd-dot" aria-hidden="true"></i><b></b>
+                { render_time(cx, line.at) }<i class="fd-dot" aria-hidden="true"></i><b></b>
                 <span>{ cx.tr("feed-skipped", [("count", Arg::Count(*count))]) }</span>
             </li>
         },
@@ -151,11 +153,11 @@ fn line(cx: ViewContext<'_>, line: &Line) -> Html {
 }
 
 /// The text for an event that happened several times.
-fn repeated(cx: ViewContext<'_>, line: &Line, repeats: &Repeats) -> String {
+fn repeat_text(cx: ViewContext<'_>, line: &Line, repeats: &Repeats) -> String {
     let (What::Fact(last), Some(frame)) = (&line.what, &cx.state.frame) else {
         return String::new();
     };
-    let count = grouped(repeats.count);
+    let count = group_digits(repeats.count);
     let terms = [&repeats.first, last].map(|fact| facts::term(&fact.fact.body));
     let is_campaign = matches!(
         &last.fact.body,
@@ -174,12 +176,12 @@ fn repeated(cx: ViewContext<'_>, line: &Line, repeats: &Repeats) -> String {
             ],
         );
     }
-    let words = cx.say(&facts::sentence(last, frame, &cx.state.feed.peers));
+    let text = cx.format(&facts::describe(last, frame, &cx.state.feed.peers));
     let until = seconds(last.at.get());
     cx.tr(
         "feed-repeated",
         [
-            ("words", words.into()),
+            ("words", text.into()),
             ("count", count.into()),
             ("until", until.into()),
         ],
@@ -187,7 +189,7 @@ fn repeated(cx: ViewContext<'_>, line: &Line, repeats: &Repeats) -> String {
 }
 
 /// When it happened. A click anywhere in the line shows the moment on the timeline.
-fn time(cx: ViewContext<'_>, at: VirtualTime) -> Html {
+fn render_time(cx: ViewContext<'_>, at: VirtualTime) -> Html {
     html! {
         <button type="button" class="fd-time" data-testid="feed-moment"
             data-at={at.get().to_string()} title={cx.t("feed-show")}>
@@ -196,13 +198,13 @@ fn time(cx: ViewContext<'_>, at: VirtualTime) -> Html {
     }
 }
 
-fn your_action(cx: ViewContext<'_>, line: &Line, words: &Message) -> Html {
+fn render_user_action(cx: ViewContext<'_>, line: &Line, text: &Message) -> Html {
     html! {
         <li key={line.number} class="is-your-action" data-testid="your-action"
             onclick={cx.on(PastMsg::GoTo(Goal::Time(line.at)))}>
-            { time(cx, line.at) }<i class="fd-dot you" aria-hidden="true"></i>
+            { render_time(cx, line.at) }<i class="fd-dot you" aria-hidden="true"></i>
             <b>{ cx.actor() }</b>
-            <span>{ cx.say(words) }</span>
+            <span>{ cx.format(text) }</span>
         </li>
     }
 }

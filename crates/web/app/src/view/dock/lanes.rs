@@ -20,11 +20,11 @@ use crate::{
         decimals::{decimals, px},
         small_sort,
         timeline::{ProcessState, RegionRole, Trace, Track},
-        viewport::{ViewportChange, tick},
+        viewport::{ViewportChange, tick_interval},
     },
     update::{DockMsg, Msg, PastMsg},
     view::{
-        context::{ViewContext, term_class, yes},
+        context::{ViewContext, bool_attr, term_class},
         dock::{load, log, marks},
         icons::icon,
     },
@@ -33,18 +33,18 @@ use crate::{
 /// How far before the origin things are drawn, in pixels.
 const DRAW_BEFORE: f64 = 1_800.0;
 /// The newest moment moves this far from the origin before the origin changes, in pixels.
-const STRIDE: f64 = 800.0;
+const ORIGIN_STEP: f64 = 800.0;
 /// How far after the origin present states are drawn, in pixels. The right edge cuts them off.
-const DRAW_AFTER: f64 = STRIDE + 160.0;
+const DRAW_AFTER: f64 = ORIGIN_STEP + 160.0;
 /// The height of the axis and the row of leaders, in pixels.
-const TOP: f64 = 36.0;
+const HEADER_HEIGHT: f64 = 36.0;
 /// The width of the playhead's time label including its margin, in pixels.
-const TAG: f64 = 64.0;
+const TIME_LABEL_WIDTH: f64 = 64.0;
 /// The minimum distance from a labeled tick to the playhead, in pixels.
 const TICK_GAP: f64 = 48.0;
 /// Below these scales, in pixels per second, heartbeats and other messages are not drawn.
-const HEARTBEATS_FROM: f64 = 120.0;
-const MESSAGES_FROM: f64 = 40.0;
+const MIN_HEARTBEAT_SCALE: f64 = 120.0;
+const MIN_MESSAGE_SCALE: f64 = 40.0;
 
 /// The visible part of the timeline and its coordinate mapping.
 pub(super) struct View<'a> {
@@ -62,7 +62,7 @@ impl<'a> View<'a> {
         let frame = cx.state.frame.as_deref()?;
         let viewport = cx.state.dock.viewport;
         let scale = viewport.scale(cx.state.speed());
-        let stride = (STRIDE / scale * 1e6) as u64;
+        let stride = (ORIGIN_STEP / scale * 1e6) as u64;
         let live = || VirtualTime::new(frame.now.get() / stride * stride);
         let past = cx.state.past.as_ref().map(|past| past.live.now);
         let end = viewport.end().or(past);
@@ -72,7 +72,7 @@ impl<'a> View<'a> {
             origin: end.unwrap_or_else(live),
             is_live: end.is_none(),
             scale,
-            lane: log::lane(cx),
+            lane: log::row_height(cx),
         })
     }
 
@@ -82,7 +82,7 @@ impl<'a> View<'a> {
     }
 
     /// The visible part of a span, from left to right. Without an `end` it lasts until now.
-    fn seen(&self, begin: VirtualTime, end: Option<VirtualTime>) -> Option<(f64, f64)> {
+    fn visible_span(&self, begin: VirtualTime, end: Option<VirtualTime>) -> Option<(f64, f64)> {
         let left = self.x(begin).max(-DRAW_BEFORE);
         let right = end.map_or(DRAW_AFTER, |end| self.x(end)).min(DRAW_AFTER);
         (right > left).then_some((left, right))
@@ -92,13 +92,13 @@ impl<'a> View<'a> {
     pub(super) fn y(&self, store: StoreId) -> Option<f64> {
         let mut stores = self.frame.stores.iter();
         let at = stores.position(|one| one.id == store)?;
-        Some(TOP + at as f64 * self.lane + self.lane / 2.0 - 3.0)
+        Some(HEADER_HEIGHT + at as f64 * self.lane + self.lane / 2.0 - 3.0)
     }
 
     /// Whether the playhead's time label would overlap the one at the right edge.
     fn covers_edge(&self, cx: ViewContext<'_>) -> bool {
         let distance = self.x(self.edge) - self.x(self.frame.now);
-        cx.state.past.is_some() && (0.0..TAG).contains(&distance)
+        cx.state.past.is_some() && (0.0..TIME_LABEL_WIDTH).contains(&distance)
     }
 
     /// Whether an instant is visible.
@@ -109,17 +109,17 @@ impl<'a> View<'a> {
 
 /// The buttons in the header of the panel, and a note about the messages.
 pub fn controls(cx: ViewContext<'_>) -> Html {
-    let button = |id: &'static str, sign: &'static str, key: &str, change: ViewportChange| {
-        let words = cx.t(key);
+    let button = |id: &'static str, icon_name: &'static str, key: &str, change: ViewportChange| {
+        let text = cx.t(key);
         html! {
-            <button type="button" class="ib sm" data-testid={id} title={words.clone()}
-                aria-label={words} onclick={cx.on(DockMsg::Viewport(change))}>
-                { icon(sign) }
+            <button type="button" class="ib sm" data-testid={id} title={text.clone()}
+                aria-label={text} onclick={cx.on(DockMsg::Viewport(change))}>
+                { icon(icon_name) }
             </button>
         }
     };
     let zoom = |by| ViewportChange::Zoom(by, 0.0);
-    let note = (!cx.state.timeline.sees_all()).then(|| cx.t("timeline-too-fast"));
+    let note = (!cx.state.timeline.has_all_messages()).then(|| cx.t("timeline-too-fast"));
     html! {
         <>
             <span class="dk-sub grow" title={note.clone()}>{ note }</span>
@@ -127,18 +127,18 @@ pub fn controls(cx: ViewContext<'_>) -> Html {
                 { button("timeline-back", "earlier", "timeline-back", ViewportChange::Back(240.0)) }
                 { button("timeline-smaller", "minus", "timeline-smaller", zoom(0.5)) }
                 { button("timeline-larger", "plus", "timeline-larger", zoom(2.0)) }
-                { live(cx) }
+                { render_live_button(cx) }
             </span>
         </>
     }
 }
 
 /// The button that returns to the newest moment.
-fn live(cx: ViewContext<'_>) -> Html {
+fn render_live_button(cx: ViewContext<'_>) -> Html {
     html! {
         <button type="button" class="btn sm ln-live" data-testid="timeline-live"
-            aria-pressed={yes(cx.state.dock.viewport.end().is_none())}
-            disabled={cx.state.dock.viewport.is_usual()}
+            aria-pressed={bool_attr(cx.state.dock.viewport.end().is_none())}
+            disabled={cx.state.dock.viewport.is_default()}
             onclick={cx.on(DockMsg::Viewport(ViewportChange::Live))}>
             { cx.t(if cx.state.shows_recording() { "timeline-end" } else { "timeline-live" }) }
         </button>
@@ -150,16 +150,16 @@ pub fn lanes(cx: ViewContext<'_>) -> Html {
     let Some(view) = View::new(cx) else {
         return html! { <p class="empty">{ cx.t("log-empty") }</p> };
     };
-    let bottom = TOP + view.frame.stores.len() as f64 * view.lane;
+    let bottom = HEADER_HEIGHT + view.frame.stores.len() as f64 * view.lane;
     let height = bottom + load::height(cx);
     let is_live = view.is_live;
     let origin = is_live.then(|| view.origin.get().to_string());
     let content = html! {
         // The painter moves this group.
         <g id="lanes-ground" data-origin={origin} data-scale={decimals(view.scale, 4)}>
-            { drawing(cx, &view, height) }
+            { render_content(cx, &view, height) }
             { load::graphs(cx, &view, bottom) }
-            { playhead(cx, &view, height) }
+            { render_playhead(cx, &view, height) }
             { marks::moments(cx, &view) }
         </g>
     };
@@ -172,13 +172,13 @@ pub fn lanes(cx: ViewContext<'_>) -> Html {
             </div>
             <div id="lanes" class={classes!("ln-body", (!is_live).then_some("is-past"))}
                 data-testid="timeline" role="group" aria-label={cx.t("timeline-title")}
-                tabindex="0" onwheel={wheel(cx)} onkeydown={keys(cx)}
+                tabindex="0" onwheel={on_wheel(cx)} onkeydown={on_keydown(cx)}
                 onpointerdown={cx.on(DockMsg::Viewport(ViewportChange::Grab))}
-                onpointermove={drag(cx, &view)} onclick={show_moment(cx, &view)}>
+                onpointermove={on_drag(cx, &view)} onclick={seek_on_click(cx, &view)}>
                 <div class="ln-clip">
-                    { svg(cx, height, content) }
-                    { load::names(cx, bottom) }
-                    { leader_now(cx, &view) }
+                    { render_svg(cx, height, content) }
+                    { load::graph_titles(cx, bottom) }
+                    { render_current_leader(cx, &view) }
                 </div>
                 if is_live {
                     // The painter writes the time here.
@@ -186,14 +186,14 @@ pub fn lanes(cx: ViewContext<'_>) -> Html {
                 } else if !view.covers_edge(cx) {
                     <span class="ln-now">{ seconds(view.edge.get()) }</span>
                 }
-                if !is_live && cx.state.window.small { { live(cx) } }
+                if !is_live && cx.state.window.small { { render_live_button(cx) } }
             </div>
         </div>
     }
 }
 
 /// An SVG element that fills the timeline, with x = 0 at its right edge.
-fn svg(cx: ViewContext<'_>, height: f64, content: Html) -> Html {
+fn render_svg(cx: ViewContext<'_>, height: f64, content: Html) -> Html {
     html! {
         <svg width="100%" height={px(height)} role="img" aria-label={cx.t("timeline-aria")}>
             <g class="ln-origin">{ content }</g>
@@ -202,14 +202,14 @@ fn svg(cx: ViewContext<'_>, height: f64, content: Html) -> Html {
 }
 
 /// Draws the axis, leader bands, lanes, messages and marks.
-fn drawing(cx: ViewContext<'_>, view: &View<'_>, height: f64) -> Html {
-    let [below, above] = messages(cx, view);
+fn render_content(cx: ViewContext<'_>, view: &View<'_>, height: f64) -> Html {
+    let [below, above] = render_messages(cx, view);
     html! {
         <>
-            { ground(view, height) }
-            { leaders(cx, view) }
+            { render_axis(view, height) }
+            { render_leader_bands(cx, view) }
             { below }
-            { for view.frame.stores.iter().map(|store| lane(cx, view, store)) }
+            { for view.frame.stores.iter().map(|store| render_lane(cx, view, store)) }
             { above }
             { marks::marks(cx, view) }
         </>
@@ -222,11 +222,11 @@ pub fn compared(cx: ViewContext<'_>, difference: Option<VirtualTime>) -> Html {
     let Some(view) = View::new(cx) else {
         return Html::default();
     };
-    let height = TOP + view.frame.stores.len() as f64 * view.lane;
+    let height = HEADER_HEIGHT + view.frame.stores.len() as f64 * view.lane;
     let line = |at: VirtualTime| format!("M{} 0V{}", px(view.x(at)), px(height));
     let content = html! {
         <>
-            { drawing(cx, &view, height) }
+            { render_content(cx, &view, height) }
             <path class="cp-now" d={line(view.frame.now)} />
             if let Some(at) = difference { <path class="cp-line" d={line(at)} /> }
         </>
@@ -237,21 +237,21 @@ pub fn compared(cx: ViewContext<'_>, difference: Option<VirtualTime>) -> Html {
                 { for view.frame.stores.iter().map(|store| log::label(cx, store)) }
             </div>
             <div class="ln-body is-past">
-                <div class="ln-clip">{ svg(cx, height, content) }</div>
+                <div class="ln-clip">{ render_svg(cx, height, content) }</div>
             </div>
         </div>
     }
 }
 
 /// Pixels from the pointer to the right edge.
-fn behind(event: &MouseEvent) -> f64 {
+fn distance_to_edge(event: &MouseEvent) -> f64 {
     let lanes = measure::area("lanes");
     let right = lanes.map_or(0.0, |lanes| lanes.corner.x + lanes.size.x);
     (right - measure::pointer(event).x).max(0.0)
 }
 
 /// The wheel zooms around the pointer, or moves through time.
-fn wheel(cx: ViewContext<'_>) -> Callback<WheelEvent> {
+fn on_wheel(cx: ViewContext<'_>) -> Callback<WheelEvent> {
     cx.send.reform(|event: WheelEvent| {
         let (across, down) = (event.delta_x(), event.delta_y());
         if event.shift_key() || across.abs() > down.abs() {
@@ -259,12 +259,15 @@ fn wheel(cx: ViewContext<'_>) -> Callback<WheelEvent> {
         }
         let part = down.clamp(-150.0, 150.0);
         let by = (900.0 - part) / (900.0 + part);
-        Msg::Dock(DockMsg::Viewport(ViewportChange::Zoom(by, behind(&event))))
+        Msg::Dock(DockMsg::Viewport(ViewportChange::Zoom(
+            by,
+            distance_to_edge(&event),
+        )))
     })
 }
 
 /// The arrow keys move through time; plus and minus change the scale.
-fn keys(cx: ViewContext<'_>) -> Callback<KeyboardEvent> {
+fn on_keydown(cx: ViewContext<'_>) -> Callback<KeyboardEvent> {
     let send = cx.send.clone();
     Callback::from(move |event: KeyboardEvent| {
         let change = match event.key().as_str() {
@@ -281,27 +284,27 @@ fn keys(cx: ViewContext<'_>) -> Callback<KeyboardEvent> {
 }
 
 /// The instant under the pointer.
-fn instant(view: &View<'_>) -> impl Fn(&MouseEvent) -> VirtualTime + use<> {
+fn time_at_pointer(view: &View<'_>) -> impl Fn(&MouseEvent) -> VirtualTime + use<> {
     let (edge, scale) = (view.edge, view.scale);
     move |event| {
         VirtualTime::new(
             edge.get()
-                .saturating_sub((behind(event) / scale * 1e6) as u64),
+                .saturating_sub((distance_to_edge(event) / scale * 1e6) as u64),
         )
     }
 }
 
 /// Dragging the lanes moves the timeline. Dragging the axis changes the moment that is shown.
-fn drag(cx: ViewContext<'_>, view: &View<'_>) -> Callback<PointerEvent> {
+fn on_drag(cx: ViewContext<'_>, view: &View<'_>) -> Callback<PointerEvent> {
     let send = cx.send.clone();
-    let instant = instant(view);
+    let instant = time_at_pointer(view);
     Callback::from(move |event: PointerEvent| {
         if event.buttons() & 1 == 0 || event.movement_x() == 0 {
             return;
         }
         let lanes = measure::area("lanes");
         let top = lanes.map_or(0.0, |lanes| lanes.corner.y);
-        send.emit(if measure::pointer(&event).y - top < TOP {
+        send.emit(if measure::pointer(&event).y - top < HEADER_HEIGHT {
             Msg::Past(PastMsg::GoTo(Goal::Time(instant(&event))))
         } else {
             Msg::Dock(DockMsg::Viewport(ViewportChange::Back(f64::from(
@@ -312,14 +315,14 @@ fn drag(cx: ViewContext<'_>, view: &View<'_>) -> Callback<PointerEvent> {
 }
 
 /// A click shows that moment. The end of a drag does not count as a click.
-fn show_moment(cx: ViewContext<'_>, view: &View<'_>) -> Callback<MouseEvent> {
-    let instant = instant(view);
+fn seek_on_click(cx: ViewContext<'_>, view: &View<'_>) -> Callback<MouseEvent> {
+    let instant = time_at_pointer(view);
     cx.send
         .reform(move |event: MouseEvent| Msg::Past(PastMsg::Click(instant(&event))))
 }
 
 /// The marker of the shown moment, and a shade over what happened later.
-fn playhead(cx: ViewContext<'_>, view: &View<'_>, height: f64) -> Html {
+fn render_playhead(cx: ViewContext<'_>, view: &View<'_>, height: f64) -> Html {
     if cx.state.past.is_none() {
         return Html::default();
     }
@@ -343,8 +346,8 @@ fn playhead(cx: ViewContext<'_>, view: &View<'_>, height: f64) -> Html {
 }
 
 /// The axis and its vertical lines.
-fn ground(view: &View<'_>, height: f64) -> Html {
-    let step = tick(view.scale, 76.0);
+fn render_axis(view: &View<'_>, height: f64) -> Html {
+    let step = tick_interval(view.scale, 76.0);
     let digits = (6_usize).saturating_sub(step.ilog10() as usize).min(3);
     let first = (view.origin.get() as f64 - DRAW_BEFORE / view.scale * 1e6).max(0.0) as u64 / step;
     let count = ((DRAW_BEFORE + DRAW_AFTER) / view.scale * 1e6) as u64 / step + 2;
@@ -373,54 +376,54 @@ fn ground(view: &View<'_>, height: f64) -> Html {
 }
 
 /// The leader of each term, above the lanes. If two overlap, the one with the later term is on top.
-fn leaders(cx: ViewContext<'_>, view: &View<'_>) -> Html {
-    let reigns = reigns(cx, view);
-    let band = |(nth, reign): (usize, &LeaderBand)| {
-        let (left, right) = reign.seen;
+fn render_leader_bands(cx: ViewContext<'_>, view: &View<'_>) -> Html {
+    let bands = leader_bands(cx, view);
+    let band = |(nth, leader): (usize, &LeaderBand)| {
+        let (left, right) = leader.span;
         // A band that reaches the right edge has its name there, where it does not move with the
         // background.
-        let room = reign.room(&reigns[nth + 1..]);
-        let words = (!reign.lasts).then(|| reign.band_label(cx, room));
-        let words = words.flatten();
+        let room = leader.visible_width(&bands[nth + 1..]);
+        let text = (!leader.reaches_edge).then(|| leader.band_label(cx, room));
+        let text = text.flatten();
         html! {
-            <g class={classes!("ln-term", term_class(reign.term))} data-testid="timeline-term"
-                data-term={reign.term.get().to_string()}
-                data-store={reign.store.get().to_string()}>
+            <g class={classes!("ln-term", term_class(leader.term))} data-testid="timeline-term"
+                data-term={leader.term.get().to_string()}
+                data-store={leader.store.get().to_string()}>
                 <rect x={px(left)} y="18" width={px(right - left)}
                     height="14" />
-                <text x={px(right - 6.0)} y="29">{ words }</text>
+                <text x={px(right - 6.0)} y="29">{ text }</text>
             </g>
         }
     };
-    reigns.iter().enumerate().map(band).collect()
+    bands.iter().enumerate().map(band).collect()
 }
 
 /// The name of the leader at the right edge.
-fn leader_now(cx: ViewContext<'_>, view: &View<'_>) -> Html {
-    let reigns = reigns(cx, view);
-    let newest = reigns.last().filter(|reign| reign.lasts);
-    let width = |reign: &LeaderBand| view.x(view.edge) - reign.seen.0;
-    let named = newest.and_then(|reign| Some((reign, reign.band_label(cx, width(reign))?)));
-    let Some((reign, words)) = named else {
+fn render_current_leader(cx: ViewContext<'_>, view: &View<'_>) -> Html {
+    let bands = leader_bands(cx, view);
+    let newest = bands.last().filter(|band| band.reaches_edge);
+    let width = |band: &LeaderBand| view.x(view.edge) - band.span.0;
+    let named = newest.and_then(|band| Some((band, band.band_label(cx, width(band))?)));
+    let Some((band, text)) = named else {
         return Html::default();
     };
-    html! { <span class={classes!("ln-reign", term_class(reign.term))}>{ words }</span> }
+    html! { <span class={classes!("ln-reign", term_class(band.term))}>{ text }</span> }
 }
 
 /// The period in which a store led a term.
 struct LeaderBand {
     term: Term,
     store: StoreId,
-    seen: (f64, f64),
+    span: (f64, f64),
     /// Whether it reaches the right edge.
-    lasts: bool,
+    reaches_edge: bool,
 }
 
 impl LeaderBand {
     /// How much of the right end can be seen below the bands of `later` terms, in pixels.
-    fn room(&self, later: &[Self]) -> f64 {
-        let (left, right) = self.seen;
-        let over = later.iter().map(|one| one.seen);
+    fn visible_width(&self, later: &[Self]) -> f64 {
+        let (left, right) = self.span;
+        let over = later.iter().map(|one| one.span);
         over.filter(|(from, to)| *from < right && *to > left)
             .fold(right - left, |room, (_, to)| {
                 room.min((right - to).max(0.0))
@@ -445,35 +448,35 @@ impl LeaderBand {
 }
 
 /// All visible leaders, by term.
-fn reigns(cx: ViewContext<'_>, view: &View<'_>) -> Vec<LeaderBand> {
-    let mut reigns = Vec::new();
+fn leader_bands(cx: ViewContext<'_>, view: &View<'_>) -> Vec<LeaderBand> {
+    let mut bands = Vec::new();
     for store in view.frame.stores.iter().map(|store| store.id) {
         let timeline = &cx.state.timeline;
         let track = timeline.role(view.frame.region.id, store);
         for (begin, end, role) in track.into_iter().flat_map(Track::spans) {
             // If a process ended, its last role ended with it.
-            let died = timeline.down_from(store, begin);
+            let died = timeline.first_down_after(store, begin);
             let end = end.into_iter().chain(died).min();
             if let RegionRole::Peer { role, term, .. } = *role
                 && role == Role::Leader
-                && let Some(seen) = view.seen(begin, end)
+                && let Some(span) = view.visible_span(begin, end)
             {
-                let lasts = end.is_none_or(|end| end > view.edge);
-                reigns.push(LeaderBand {
+                let reaches_edge = end.is_none_or(|end| end > view.edge);
+                bands.push(LeaderBand {
                     term,
                     store,
-                    seen,
-                    lasts,
+                    span,
+                    reaches_edge,
                 });
             }
         }
     }
-    small_sort::sort_by_key(&mut reigns, |reign| (reign.term, reign.store));
-    reigns
+    small_sort::sort_by_key(&mut bands, |band| (band.term, band.store));
+    bands
 }
 
 /// The history of one store.
-fn lane(cx: ViewContext<'_>, view: &View<'_>, store: &StoreFrame) -> Html {
+fn render_lane(cx: ViewContext<'_>, view: &View<'_>, store: &StoreFrame) -> Html {
     let timeline = &cx.state.timeline;
     let Some(y) = view.y(store.id) else {
         return Html::default();
@@ -481,26 +484,26 @@ fn lane(cx: ViewContext<'_>, view: &View<'_>, store: &StoreFrame) -> Html {
     let roles = timeline.role(view.frame.region.id, store.id);
     let roles = roles.into_iter().flat_map(Track::spans);
     let role = |(begin, end, role): (VirtualTime, Option<VirtualTime>, &RegionRole)| {
-        let died = timeline.down_from(store.id, begin);
-        let seen = view.seen(begin, end.into_iter().chain(died).min())?;
-        let (class, thick) = style(role, view.lane);
-        Some(bar(class, thick, y, seen))
+        let died = timeline.first_down_after(store.id, begin);
+        let span = view.visible_span(begin, end.into_iter().chain(died).min())?;
+        let (class, thickness) = role_style(role, view.lane);
+        Some(render_bar(class, thickness, y, span))
     };
     let states = timeline.process(store.id);
     let states = states.into_iter().flat_map(Track::spans);
     let process = |(begin, end, state): (VirtualTime, Option<VirtualTime>, &ProcessState)| {
         let class = match state {
-            ProcessState::Runs => return None,
+            ProcessState::Running => return None,
             ProcessState::Paused => "ln-paused",
-            ProcessState::Starts => "ln-starts",
+            ProcessState::Starting => "ln-starts",
             ProcessState::Down => "ln-down",
         };
-        let (left, right) = view.seen(begin, end)?;
+        let (left, right) = view.visible_span(begin, end)?;
         let dots = (*state == ProcessState::Down).then(|| {
             let path = format!("M{} {}H{}", px(left + 4.0), px(y), px(right));
             html! { <path class="ln-dots" d={path} /> }
         });
-        let bar = bar(classes!(class), view.lane / 2.0, y, (left, right));
+        let bar = render_bar(classes!(class), view.lane / 2.0, y, (left, right));
         Some(html! { <>{ bar }{ dots }</> })
     };
     html! {
@@ -512,44 +515,48 @@ fn lane(cx: ViewContext<'_>, view: &View<'_>, store: &StoreFrame) -> Html {
 }
 
 /// The style and the thickness of a role.
-fn style(role: &RegionRole, lane: f64) -> (Classes, f64) {
+fn role_style(role: &RegionRole, lane: f64) -> (Classes, f64) {
     match role {
         RegionRole::Unknown => (classes!("ln-gap"), lane / 2.0),
         RegionRole::None => (classes!("ln-none"), 1.0),
-        RegionRole::Peer { term, learns, role } => {
-            let (class, thick) = match role {
-                _ if *learns => ("ln-learner", 8.0),
+        RegionRole::Peer {
+            term,
+            is_learner,
+            role,
+        } => {
+            let (class, thickness) = match role {
+                _ if *is_learner => ("ln-learner", 8.0),
                 Role::Leader => ("ln-leader", lane / 2.0),
                 Role::Candidate => ("ln-candidate", lane / 2.0),
                 Role::PreCandidate => ("ln-pre", lane / 2.0 - 4.0),
                 Role::Follower => ("ln-follower", 5.0),
             };
-            (classes!(class, term_class(*term)), thick)
+            (classes!(class, term_class(*term)), thickness)
         }
     }
 }
 
-fn bar(class: Classes, thick: f64, y: f64, (left, right): (f64, f64)) -> Html {
+fn render_bar(class: Classes, thickness: f64, y: f64, (left, right): (f64, f64)) -> Html {
     html! {
-        <rect {class} x={px(left)} y={px(y - thick / 2.0)}
-            width={px((right - left).max(1.0))} height={px(thick)} />
+        <rect {class} x={px(left)} y={px(y - thickness / 2.0)}
+            width={px((right - left).max(1.0))} height={px(thickness)} />
     }
 }
 
 /// The line style of a message kind, and the minimum scale at which it is drawn.
-const fn stroke(kind: MessageKind) -> (usize, f64) {
+const fn message_stroke(kind: MessageKind) -> (usize, f64) {
     match kind {
-        MessageKind::Append => (0, MESSAGES_FROM),
+        MessageKind::Append => (0, MIN_MESSAGE_SCALE),
         MessageKind::PreVote
         | MessageKind::PreVoteResponse
         | MessageKind::RequestVote
-        | MessageKind::RequestVoteResponse => (1, MESSAGES_FROM),
-        MessageKind::Snapshot | MessageKind::Chunk => (2, MESSAGES_FROM),
-        _ => (3, HEARTBEATS_FROM),
+        | MessageKind::RequestVoteResponse => (1, MIN_MESSAGE_SCALE),
+        MessageKind::Snapshot | MessageKind::Chunk => (2, MIN_MESSAGE_SCALE),
+        _ => (3, MIN_HEARTBEAT_SCALE),
     }
 }
 
-const STROKES: [&str; 4] = ["m-append", "m-vote", "m-snapshot", "m-other"];
+const STROKE_CLASSES: [&str; 4] = ["m-append", "m-vote", "m-snapshot", "m-other"];
 
 /// SVG path data for many messages.
 #[derive(Default)]
@@ -562,16 +569,16 @@ struct Paths {
 /// All messages as a few paths: one for each line style, one for arrivals, one for losses. Messages
 /// from incomplete frames are faint. Those that a workload causes would hide the roles, so they
 /// come first, for a place below the lanes.
-fn messages(cx: ViewContext<'_>, view: &View<'_>) -> [Html; 2] {
+fn render_messages(cx: ViewContext<'_>, view: &View<'_>) -> [Html; 2] {
     let [mut all, mut some, mut busy]: [Paths; 3] = Default::default();
     for trace in cx.state.timeline.traces() {
-        let (line, from) = stroke(trace.message.kind);
-        let seen = (view.scale >= from).then(|| ends(view, trace));
-        let Some((a, b)) = seen.flatten() else {
+        let (line, from) = message_stroke(trace.message.kind);
+        let span = (view.scale >= from).then(|| line_endpoints(view, trace));
+        let Some((a, b)) = span.flatten() else {
             continue;
         };
         let is_routine = matches!(line, 0 | 3) && !trace.is_lost;
-        let paths = match trace.among_all {
+        let paths = match trace.is_complete {
             _ if is_routine && cx.state.timeline.had_load(trace.message.sent) => &mut busy,
             true => &mut all,
             false => &mut some,
@@ -605,7 +612,7 @@ impl Paths {
         let line = |(class, way): (&'static str, String)| html! { <path {class} d={way} /> };
         html! {
             <>
-                { for STROKES.into_iter().zip(self.lines).map(line) }
+                { for STROKE_CLASSES.into_iter().zip(self.lines).map(line) }
                 <path class="m-arrived" d={self.arrived} />
                 <path class="m-lost" d={self.lost} />
             </>
@@ -614,7 +621,7 @@ impl Paths {
 }
 
 /// Where the line of a message starts and ends. The line of a lost message ends halfway.
-fn ends(view: &View<'_>, trace: &Trace) -> Option<((f64, f64), (f64, f64))> {
+fn line_endpoints(view: &View<'_>, trace: &Trace) -> Option<((f64, f64), (f64, f64))> {
     let message = &trace.message;
     let held = message.held.map(|held| held.since);
     let end = trace.end.or(held).unwrap_or(message.due);

@@ -14,22 +14,22 @@ use crate::{
 };
 
 /// The height of both graphs together, in pixels.
-const HEIGHT: f64 = 64.0;
+const TOTAL_HEIGHT: f64 = 64.0;
 /// The height of one of them, without the distance to the other.
-const GRAPH: f64 = 28.0;
+const GRAPH_HEIGHT: f64 = 28.0;
 /// The range of the logarithmic latency graph, in doublings of 1 ms (about 4 s).
-const DOUBLINGS: f64 = 12.0;
+const MAX_LOG2_MS: f64 = 12.0;
 
 /// The height of the graphs in pixels, or 0 before the first workload.
 #[must_use]
 pub fn height(cx: ViewContext<'_>) -> f64 {
     match cx.state.timeline.load().is_empty() {
         true => 0.0,
-        false => HEIGHT,
+        false => TOTAL_HEIGHT,
     }
 }
 
-const fn per_second(sample: &LoadSample) -> u64 {
+const fn ops_per_second(sample: &LoadSample) -> u64 {
     sample.done as u64 * 1_000_000 / SAMPLE_US
 }
 
@@ -48,7 +48,7 @@ pub(super) fn labels(cx: ViewContext<'_>) -> Html {
     html! {
         <>
             <p class="ld-label" data-testid="load-rate" title={cx.t("workload-rate")}>
-                { number(sample.map(per_second)) }{ "/s" }
+                { number(sample.map(ops_per_second)) }{ "/s" }
             </p>
             <p class="ld-label is-latency" title={cx.t("workload-latency")}>
                 { number(latency.map(|sample| sample.latency_us / 1_000)) }{ " ms" }
@@ -58,14 +58,14 @@ pub(super) fn labels(cx: ViewContext<'_>) -> Html {
 }
 
 /// The graph titles, drawn over the oldest bars. `top` is the bottom edge of the lanes.
-pub(super) fn names(cx: ViewContext<'_>, top: f64) -> Html {
+pub(super) fn graph_titles(cx: ViewContext<'_>, top: f64) -> Html {
     let name = |key: &str, y: f64| {
         html! { <span class="ld-name" style={format!("top:{}px", px(y))}>{ cx.t(key) }</span> }
     };
     html! {
         if !cx.state.timeline.load().is_empty() {
             { name("workload-rate-name", top) }
-            { name("workload-latency-name", top + HEIGHT / 2.0) }
+            { name("workload-latency-name", top + TOTAL_HEIGHT / 2.0) }
         }
     }
 }
@@ -73,11 +73,11 @@ pub(super) fn names(cx: ViewContext<'_>, top: f64) -> Html {
 /// A bar for each sample, in each graph. `top` is where the lanes end.
 pub(super) fn graphs(cx: ViewContext<'_>, view: &View<'_>, top: f64) -> Html {
     let begin = |number: u64| VirtualTime::new(number * SAMPLE_US);
-    let is_seen = |sample: &&LoadSample| {
+    let is_visible = |sample: &&LoadSample| {
         view.shows(begin(sample.number)) || view.shows(begin(sample.number + 1))
     };
-    let samples = || cx.state.timeline.load().iter().filter(is_seen);
-    let Some(most) = samples().map(|sample| sample.done.max(1)).max() else {
+    let samples = || cx.state.timeline.load().iter().filter(is_visible);
+    let Some(max) = samples().map(|sample| sample.done.max(1)).max() else {
         return Html::default();
     };
     let (mut rate, mut latency) = (String::new(), String::new());
@@ -89,7 +89,7 @@ pub(super) fn graphs(cx: ViewContext<'_>, view: &View<'_>, top: f64) -> Html {
         let bar = |path: &mut String, bottom: f64, share: f64| {
             // A sample with no completed operations still gets a thin line, to show that the
             // workload ran.
-            let y = px(bottom - (GRAPH * share).max(1.0));
+            let y = px(bottom - (GRAPH_HEIGHT * share).max(1.0));
             let _ = write!(
                 path,
                 "M{} {}V{y}H{}V{}z",
@@ -101,14 +101,14 @@ pub(super) fn graphs(cx: ViewContext<'_>, view: &View<'_>, top: f64) -> Html {
         };
         bar(
             &mut rate,
-            top + HEIGHT / 2.0,
-            f64::from(sample.done) / f64::from(most),
+            top + TOTAL_HEIGHT / 2.0,
+            f64::from(sample.done) / f64::from(max),
         );
         if sample.done > 0 {
             bar(
                 &mut latency,
-                top + HEIGHT,
-                doublings(sample.latency_us) / DOUBLINGS,
+                top + TOTAL_HEIGHT,
+                log2_ms(sample.latency_us) / MAX_LOG2_MS,
             );
         }
     }
@@ -122,8 +122,8 @@ pub(super) fn graphs(cx: ViewContext<'_>, view: &View<'_>, top: f64) -> Html {
 
 /// A piecewise linear approximation of log2 of the duration in milliseconds, exact at powers of
 /// two.
-fn doublings(us: u64) -> f64 {
+fn log2_ms(us: u64) -> f64 {
     let ms = (us / 1_000).max(1);
     let whole = ms.ilog2();
-    (f64::from(whole) + ms as f64 / (1_u64 << whole) as f64 - 1.0).min(DOUBLINGS)
+    (f64::from(whole) + ms as f64 / (1_u64 << whole) as f64 - 1.0).min(MAX_LOG2_MS)
 }

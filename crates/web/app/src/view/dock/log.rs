@@ -20,7 +20,7 @@ use crate::{
     },
     update::PastMsg,
     view::{
-        context::{ViewContext, term_class, yes},
+        context::{ViewContext, bool_attr, term_class},
         explanation,
         icons::{icon, role_icon},
         stage::joint,
@@ -28,12 +28,12 @@ use crate::{
 };
 
 /// The normal column width and the width when values are shown, in pixels.
-const CELL: f64 = 26.0;
-const WIDE_CELL: f64 = 60.0;
+const CELL_WIDTH: f64 = 26.0;
+const WIDE_CELL_WIDTH: f64 = 60.0;
 /// The width available for a value in a wide column, in pixels.
 const VALUE_WIDTH: u32 = 33;
-const LEFT: f64 = 75.0;
-const TOP: f64 = 36.0;
+const LEFT_MARGIN: f64 = 75.0;
+const HEADER_HEIGHT: f64 = 36.0;
 
 /// The visible columns, and the data shared by all rows.
 struct Window {
@@ -71,12 +71,12 @@ impl Window {
             .min()
             .unwrap_or(1);
         let first = first.max(least);
-        let values = values(frame);
-        let wide_columns = (columns as f64 * CELL / WIDE_CELL) as u64;
+        let values = client_values(frame);
+        let wide_columns = (columns as f64 * CELL_WIDTH / WIDE_CELL_WIDTH) as u64;
         let is_wide = !values.is_empty() && end < first + wide_columns;
         let (column, columns) = match is_wide {
-            true => (WIDE_CELL, wide_columns),
-            false => (CELL, columns),
+            true => (WIDE_CELL_WIDTH, wide_columns),
+            false => (CELL_WIDTH, columns),
         };
         let terms: SortedMap<u64, Term> = cx
             .state
@@ -86,7 +86,7 @@ impl Window {
             .flatten()
             .map(|entry| (entry.index.get(), entry.term))
             .collect();
-        let lane = lane(cx);
+        let lane = row_height(cx);
         let cell = if lane < 32.0 {
             (1.5, 15.0)
         } else {
@@ -99,13 +99,13 @@ impl Window {
             values,
             lane,
             cell,
-            broken: broken(cx, &terms).or(entry.map(|index| (None, index.get()))),
+            broken: violation_cell(cx, &terms).or(entry.map(|index| (None, index.get()))),
             terms,
         })
     }
 
     fn x(&self, index: u64) -> f64 {
-        LEFT + index.saturating_sub(self.first) as f64 * self.column
+        LEFT_MARGIN + index.saturating_sub(self.first) as f64 * self.column
     }
 
     /// The width of a cell without its margin.
@@ -124,7 +124,7 @@ impl Window {
 }
 
 /// The values that the page's client wrote in the region that is shown, shortened for a cell.
-fn values(frame: &Frame) -> SortedMap<LogPosition, String> {
+fn client_values(frame: &Frame) -> SortedMap<LogPosition, String> {
     let value_of = |logged: &LoggedOperation| {
         let mut operations = frame.operations.iter();
         let operation = operations.find(|operation| operation.id == logged.operation)?;
@@ -132,14 +132,14 @@ fn values(frame: &Frame) -> SortedMap<LogPosition, String> {
         else {
             return None;
         };
-        Some((logged.at, short(&String::from_utf8_lossy(value))))
+        Some((logged.at, truncate_value(&String::from_utf8_lossy(value))))
     };
     let logged = { frame.logged.iter() }.filter(|logged| logged.region == frame.region.id);
     logged.filter_map(value_of).collect()
 }
 
 /// Truncates a value to [`VALUE_WIDTH`]. SVG text has no `text-overflow`.
-fn short(value: &str) -> String {
+fn truncate_value(value: &str) -> String {
     let fitting = |mut width: u32| {
         value.chars().take_while(move |c| {
             width += char_width(*c);
@@ -163,8 +163,11 @@ const fn char_width(c: char) -> u32 {
     }
 }
 
-fn broken(cx: ViewContext<'_>, terms: &SortedMap<u64, Term>) -> Option<(Option<StoreId>, u64)> {
-    let (index, violation) = (cx.state.broken_index()?, cx.state.visible_violation()?);
+fn violation_cell(
+    cx: ViewContext<'_>,
+    terms: &SortedMap<u64, Term>,
+) -> Option<(Option<StoreId>, u64)> {
+    let (index, violation) = (cx.state.violated_index()?, cx.state.visible_violation()?);
     if violation.invariant != Invariant::LogMatching {
         return Some((Some(violation.store), index.get()));
     }
@@ -181,7 +184,7 @@ fn broken(cx: ViewContext<'_>, terms: &SortedMap<u64, Term>) -> Option<(Option<S
 
 /// The height of a row, in pixels.
 #[must_use]
-pub fn lane(cx: ViewContext<'_>) -> f64 {
+pub fn row_height(cx: ViewContext<'_>) -> f64 {
     let has_graphs = !cx.state.timeline.load().is_empty();
     match cx.state.stores().len() {
         _ if has_graphs && cx.state.window.small => 20.0,
@@ -191,7 +194,7 @@ pub fn lane(cx: ViewContext<'_>) -> f64 {
 }
 
 /// The panel's header with the legend, for a matrix of `columns` columns.
-pub fn head(cx: ViewContext<'_>, columns: u64) -> Html {
+pub fn header(cx: ViewContext<'_>, columns: u64) -> Html {
     let mark = |class: &'static str, key: &'static str| {
         html! {
             <span class="lg">
@@ -200,7 +203,7 @@ pub fn head(cx: ViewContext<'_>, columns: u64) -> Html {
         }
     };
     let region = cx.state.frame.as_ref().map(|frame| {
-        let has_values = Window::new(cx, columns).is_some_and(|window| window.column > CELL);
+        let has_values = Window::new(cx, columns).is_some_and(|window| window.column > CELL_WIDTH);
         cx.tr(
             if has_values {
                 "log-values"
@@ -228,8 +231,8 @@ pub fn matrix(cx: ViewContext<'_>, columns: u64) -> Html {
         return html! { <p class="empty">{ cx.t("log-empty") }</p> };
     };
     let rows = frame.stores.len() as f64;
-    let width = LEFT + (columns as f64 + 1.0) * CELL;
-    let height = TOP + rows * window.lane + 4.0;
+    let width = LEFT_MARGIN + (columns as f64 + 1.0) * CELL_WIDTH;
+    let height = HEADER_HEIGHT + rows * window.lane + 4.0;
     html! {
         <div class="lm-scroll" role="group" aria-label={cx.t("log-title")} tabindex="0"
             style={format!("--lane:{}px", px(window.lane))}>
@@ -237,7 +240,7 @@ pub fn matrix(cx: ViewContext<'_>, columns: u64) -> Html {
                 { for frame.stores.iter().map(|store| label(cx, store)) }
             </div>
             <svg class="lm" width={px(width)} height={px(height)} role="img"
-                onclick={ask_why(cx)}
+                onclick={on_entry_click(cx)}
                 aria-label={cx.tr("log-aria", [
                     ("first", window.first.to_string().into()),
                     ("last", window.last.to_string().into()),
@@ -246,12 +249,12 @@ pub fn matrix(cx: ViewContext<'_>, columns: u64) -> Html {
                     <rect class="lm-broken" x={px(window.x(index))} y="1" rx="3"
                         width={px(window.column)} height={px(height - 2.0)} />
                 }
-                { axis(cx, &window, &frame.stores) }
+                { render_axis(cx, &window, &frame.stores) }
                 { for frame.stores.iter().enumerate().map(|(at, store)| {
-                    let y = TOP + at as f64 * window.lane;
+                    let y = HEADER_HEIGHT + at as f64 * window.lane;
                     html! {
                         <g transform={format!("translate(0 {})", px(y))}>
-                            { row(cx, &window, store) }
+                            { render_row(cx, &window, store) }
                         </g>
                     }
                 }) }
@@ -262,11 +265,11 @@ pub fn matrix(cx: ViewContext<'_>, columns: u64) -> Html {
 
 /// A click listener for the whole matrix that sends a *Why?* query for the clicked entry. The
 /// inspector has a button for each entry.
-fn ask_why(cx: ViewContext<'_>) -> Callback<MouseEvent> {
+fn on_entry_click(cx: ViewContext<'_>) -> Callback<MouseEvent> {
     let send = cx.send.clone();
     Callback::from(move |event: MouseEvent| {
-        if let Some(Topic::Entry(store, index)) = explain::clicked(&event) {
-            send.emit(PastMsg::WhyThis(WhyTopic::Entry(store, index)).into());
+        if let Some(Topic::Entry(store, index)) = explain::clicked_topic(&event) {
+            send.emit(PastMsg::WhyTopic(WhyTopic::Entry(store, index)).into());
         }
     })
 }
@@ -275,7 +278,7 @@ fn ask_why(cx: ViewContext<'_>) -> Callback<MouseEvent> {
 pub fn label(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let alive = is_alive(&store.life);
     let selected = (cx.state.selected == Some(store.id)).then_some("is-sel");
-    let sign = if alive && store.peer.is_none() {
+    let symbol = if alive && store.peer.is_none() {
         html! { <span class="st is-none">{ icon("r-none") }</span> }
     } else if alive {
         role_icon(store.role)
@@ -284,12 +287,12 @@ pub fn label(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     };
     html! {
         <div class={classes!("lane-l", selected, (!alive).then_some("is-dead"))}>
-            <b>{ store.id.to_string() }</b>{ sign }
+            <b>{ store.id.to_string() }</b>{ symbol }
         </div>
     }
 }
 
-fn axis(cx: ViewContext<'_>, window: &Window, stores: &[StoreFrame]) -> Html {
+fn render_axis(cx: ViewContext<'_>, window: &Window, stores: &[StoreFrame]) -> Html {
     let kinds: SortedMap<u64, EntryKind> = stores
         .iter()
         .flat_map(|store| &store.entries)
@@ -299,8 +302,10 @@ fn axis(cx: ViewContext<'_>, window: &Window, stores: &[StoreFrame]) -> Html {
     let every = if window.last > 999 { 2 } else { 1 };
     let tick = |index: u64| {
         let x = window.x(index) + window.column / 2.0;
-        let sign = match kinds.get(&index) {
-            _ if missing(cx, index).is_some() => missing_majority(cx, window, index),
+        let symbol = match kinds.get(&index) {
+            _ if missing_majorities(cx, index).is_some() => {
+                render_missing_majority(cx, window, index)
+            }
             Some(EntryKind::NoOp) => html! {
                 <g class="lm-kind" transform={format!("translate({} 25)", px(x))}>
                     <title>{ cx.t("entry-no-op") }</title>
@@ -320,7 +325,7 @@ fn axis(cx: ViewContext<'_>, window: &Window, stores: &[StoreFrame]) -> Html {
                 if index.is_multiple_of(every) {
                     <text class="lm-idx" x={px(x)} y="13">{ index }</text>
                 }
-                { sign }
+                { symbol }
             </>
         }
     };
@@ -336,8 +341,8 @@ fn axis(cx: ViewContext<'_>, window: &Window, stores: &[StoreFrame]) -> Html {
 }
 
 /// The majorities that the entry at `index` lacks, or `None` if it lacks neither.
-fn missing(cx: ViewContext<'_>, index: u64) -> Option<(bool, bool)> {
-    let lacks = cx.state.lacks(LogIndex::new(index));
+fn missing_majorities(cx: ViewContext<'_>, index: u64) -> Option<(bool, bool)> {
+    let lacks = cx.state.missing_majorities(LogIndex::new(index));
     lacks.filter(|(old, new)| *old || *new)
 }
 
@@ -345,12 +350,12 @@ fn missing(cx: ViewContext<'_>, index: u64) -> Option<(bool, bool)> {
 ///
 /// A label can be wider than a column. Entries that lack one majority always precede those that
 /// lack both, so the two labels extend away from the boundary between them.
-fn missing_majority(cx: ViewContext<'_>, window: &Window, index: u64) -> Html {
-    let lacks = missing(cx, index);
-    if index > window.first && missing(cx, index - 1) == lacks {
+fn render_missing_majority(cx: ViewContext<'_>, window: &Window, index: u64) -> Html {
+    let lacks = missing_majorities(cx, index);
+    if index > window.first && missing_majorities(cx, index - 1) == lacks {
         return Html::default();
     }
-    let entries = (index..=window.last).take_while(|next| missing(cx, *next) == lacks);
+    let entries = (index..=window.last).take_while(|next| missing_majorities(cx, *next) == lacks);
     let left = window.x(index) + 2.0;
     let right = window.x(index + entries.count() as u64) - 2.0;
     let (x, anchor) = match lacks {
@@ -360,16 +365,16 @@ fn missing_majority(cx: ViewContext<'_>, window: &Window, index: u64) -> Html {
     html! {
         <g class="lm-lacks">
             <text x={px(x)} y="27" text-anchor={anchor}>
-                { lacks.and_then(|lacks| joint::lacks(cx, lacks)) }
+                { lacks.and_then(|lacks| joint::missing_majority_label(cx, lacks)) }
             </text>
             <path d={format!("M{} 35v-4H{}v4", px(left), px(right))} />
         </g>
     }
 }
 
-fn row(cx: ViewContext<'_>, window: &Window, store: &StoreFrame) -> Html {
+fn render_row(cx: ViewContext<'_>, window: &Window, store: &StoreFrame) -> Html {
     let column = |index: u64| match slot(store, LogIndex::new(index)) {
-        Slot::Entry(entry) => cell(window, store, &entry),
+        Slot::Entry(entry) => render_cell(window, store, &entry),
         Slot::Compacted => Html::default(),
         Slot::Missing => html! {
             <rect class="lm-slot" x={px(window.x(index) + 1.5)}
@@ -381,17 +386,17 @@ fn row(cx: ViewContext<'_>, window: &Window, store: &StoreFrame) -> Html {
     html! {
         <g class={classes!("lm-row", dead)} data-testid="log-row"
             data-store={store.id.get().to_string()} data-commit={store.commit.to_string()}>
-            { before(cx, window, store) }
+            { render_earlier_entries(cx, window, store) }
             { for (window.first..=window.last).map(column) }
-            { fence(window, store) }
-            { reach(cx, window, store) }
+            { render_commit_line(window, store) }
+            { render_progress(cx, window, store) }
         </g>
     }
 }
 
 /// Renders the entries before the first column. Compacted entries are hatched, even inside the
 /// visible columns, because a snapshot replaced them.
-fn before(cx: ViewContext<'_>, window: &Window, store: &StoreFrame) -> Html {
+fn render_earlier_entries(cx: ViewContext<'_>, window: &Window, store: &StoreFrame) -> Html {
     let compacted = store.truncated.index.get().min(window.last);
     let earlier = (window.first - 1).min(store.last.index.get());
     let last = compacted.max(earlier);
@@ -399,7 +404,7 @@ fn before(cx: ViewContext<'_>, window: &Window, store: &StoreFrame) -> Html {
         return Html::default();
     }
     let width = if last < window.first {
-        LEFT - 7.0
+        LEFT_MARGIN - 7.0
     } else {
         window.x(last + 1) - 3.0
     };
@@ -420,7 +425,7 @@ fn before(cx: ViewContext<'_>, window: &Window, store: &StoreFrame) -> Html {
     }
 }
 
-fn cell(window: &Window, store: &StoreFrame, entry: &EntryBrief) -> Html {
+fn render_cell(window: &Window, store: &StoreFrame, entry: &EntryBrief) -> Html {
     let index = entry.index.get();
     let committed = entry.index <= store.commit;
     let contradicts = { window.terms.get(&index) }.is_some_and(|term| *term != entry.term);
@@ -436,18 +441,18 @@ fn cell(window: &Window, store: &StoreFrame, entry: &EntryBrief) -> Html {
         index: entry.index,
         term: entry.term,
     };
-    let value = (window.column > CELL)
+    let value = (window.column > CELL_WIDTH)
         .then(|| window.values.get(&position))
         .flatten();
     html! {
         <g class={class} data-testid="cell" data-about="entry"
             data-store={store.id.get().to_string()} data-index={index.to_string()}
-            data-term={entry.term.get().to_string()} data-committed={yes(committed)}>
+            data-term={entry.term.get().to_string()} data-committed={bool_attr(committed)}>
             <rect x={px(window.x(index) + 1.5)} y={px(window.cell.0)}
                 width={window.width()} height={px(window.cell.1)} rx="3" />
             <text x={px(window.x(index) + 13.0)} y={window.baseline()}>
                 // Beside a value, the number could be an index. Three digits leave no space.
-                if window.column > CELL && entry.term.get() < 100 {
+                if window.column > CELL_WIDTH && entry.term.get() < 100 {
                     <tspan class="lm-t">{ "T" }</tspan>
                 }
                 { entry.term.get() }
@@ -461,19 +466,19 @@ fn cell(window: &Window, store: &StoreFrame, entry: &EntryBrief) -> Html {
 }
 
 /// The commit index, as a line after the last committed entry.
-fn fence(window: &Window, store: &StoreFrame) -> Html {
+fn render_commit_line(window: &Window, store: &StoreFrame) -> Html {
     let commit = store.commit.get();
     if commit + 1 < window.first || commit > window.last {
         return Html::default();
     }
-    let x = LEFT + (commit + 1 - window.first) as f64 * window.column;
+    let x = LEFT_MARGIN + (commit + 1 - window.first) as f64 * window.column;
     let (top, height) = window.cell;
     let (from, to) = (top - 1.5, top + height + 2.0);
     html! { <path class="lm-commit" d={format!("M{} {}V{}", px(x), px(from), px(to))} /> }
 }
 
 /// What the leader knows of this store's log: `match` as a dot, `next` as a chevron.
-fn reach(cx: ViewContext<'_>, window: &Window, store: &StoreFrame) -> Html {
+fn render_progress(cx: ViewContext<'_>, window: &Window, store: &StoreFrame) -> Html {
     let known = cx
         .state
         .leader()
@@ -489,7 +494,7 @@ fn reach(cx: ViewContext<'_>, window: &Window, store: &StoreFrame) -> Html {
     let y = window.lane - 4.0;
     let middle = |index: LogIndex| {
         let column = index.get() as f64 - window.first as f64;
-        (LEFT + (column + 0.5) * window.column).max(LEFT - 6.0)
+        (LEFT_MARGIN + (column + 0.5) * window.column).max(LEFT_MARGIN - 6.0)
     };
     let (from, to) = (middle(*matched), middle(*next));
     let dot = window.shows(matched.get()).then(|| {
@@ -512,6 +517,6 @@ mod tests {
     fn values_are_truncated_by_width() {
         let values = ["juice", "apple", "果汁", "yellow", "WWWWW", "冰镇绿豆汤"];
         let expected = ["juice", "apple", "果汁", "yel…", "W…", "冰…"];
-        assert_eq!(values.map(short), expected);
+        assert_eq!(values.map(truncate_value), expected);
     }
 }

@@ -22,22 +22,24 @@ use crate::{
 };
 
 /// The y coordinate of cluster-wide marks, above the lanes.
-const ABOVE: f64 = 25.0;
+const CLUSTER_MARK_Y: f64 = 25.0;
 /// The width of the disc of a moment, in pixels.
-const DISC: f64 = 18.0;
+const DISC_WIDTH: f64 = 18.0;
 
 /// The position and icon of an event's mark.
 struct Mark {
     store: Option<StoreId>,
     region: Option<RegionId>,
-    sign: &'static str,
+    icon_name: &'static str,
 }
 
 /// The visible marks. Dark ones are actions of the user.
 pub(super) fn marks(cx: ViewContext<'_>, view: &View<'_>) -> Html {
     let marks = cx.state.timeline.marks().iter();
-    let in_sight = marks.filter(|line| view.shows(line.at) && !cx.state.is_secret(&line.what));
-    in_sight.filter_map(|line| disc(cx, view, line)).collect()
+    let visible = marks.filter(|line| view.shows(line.at) && !cx.state.reveals_bug(&line.what));
+    visible
+        .filter_map(|line| render_mark(cx, view, line))
+        .collect()
 }
 
 /// The numbered key moments of a run of the user's servers. Red ones contradict each other.
@@ -45,12 +47,14 @@ pub(super) fn moments(cx: ViewContext<'_>, view: &View<'_>) -> Html {
     let moments = cx.state.watched.iter().flat_map(|run| &run.moments);
     let mut later = (0.0, 0.0);
     let moment = |moment: &WatchedMoment| {
-        let y = moment.server.map_or(Some(ABOVE), |server| view.y(server))?;
+        let y = moment
+            .server
+            .map_or(Some(CLUSTER_MARK_Y), |server| view.y(server))?;
         // Shift the disc left to clear the right edge and the next disc in its lane.
         let x = view.x(moment.at);
-        let x = if x > 0.0 { x } else { x.min(-DISC / 2.0) };
+        let x = if x > 0.0 { x } else { x.min(-DISC_WIDTH / 2.0) };
         let x = if (later.1 - y).abs() < 1.0 {
-            x.min(later.0 - DISC)
+            x.min(later.0 - DISC_WIDTH)
         } else {
             x
         };
@@ -63,57 +67,59 @@ pub(super) fn moments(cx: ViewContext<'_>, view: &View<'_>) -> Html {
             </g>
         })
     };
-    let in_sight = moments.rev().filter(|moment| view.shows(moment.at));
-    in_sight.filter_map(moment).collect()
+    let visible = moments.rev().filter(|moment| view.shows(moment.at));
+    visible.filter_map(moment).collect()
 }
 
-fn disc(cx: ViewContext<'_>, view: &View<'_>, line: &Line) -> Option<Html> {
+fn render_mark(cx: ViewContext<'_>, view: &View<'_>, line: &Line) -> Option<Html> {
     let frame = cx.state.frame.as_ref()?;
-    let (mark, words, class) = match &line.what {
+    let (mark, text, class) = match &line.what {
         What::Action(action) => {
-            let words = match cx.state.watched {
-                Some(_) => variants::action_on_servers(action),
-                None => variants::action(action),
+            let text = match cx.state.watched {
+                Some(_) => variants::describe_server_action(action),
+                None => variants::describe_action(action),
             };
-            (action_mark(action), words, "ln-mark is-yours")
+            (action_mark(action), text, "ln-mark is-yours")
         }
         What::Fact(fact) => {
             let mark = Mark {
                 store: Some(fact.store),
-                region: fact.fact.of_region(),
-                sign: turn(&fact.fact.body),
+                region: fact.fact.scope_region(),
+                icon_name: fact_icon(&fact.fact.body),
             };
             (
                 mark,
-                facts::sentence(fact, frame, &cx.state.feed.peers),
+                facts::describe(fact, frame, &cx.state.feed.peers),
                 "ln-mark",
             )
         }
-        What::Ways { shut, opened } => {
-            let words = match cx.state.watched {
-                Some(_) => variants::ways_of_servers(shut),
-                None => variants::ways(shut, opened),
+        What::Links { blocked, unblocked } => {
+            let text = match cx.state.watched {
+                Some(_) => variants::describe_server_links(blocked),
+                None => variants::describe_links(blocked, unblocked),
             };
-            (above("partition"), words, "ln-mark is-yours")
+            (cluster_mark("partition"), text, "ln-mark is-yours")
         }
         What::Skipped(_) | What::Late(_) => return None,
     };
     if mark.region.is_some_and(|region| region != frame.region.id) {
         return None;
     }
-    let y = mark.store.map_or(Some(ABOVE), |store| view.y(store))?;
+    let y = mark
+        .store
+        .map_or(Some(CLUSTER_MARK_Y), |store| view.y(store))?;
     let place = format!("translate({} {})", px(view.x(line.at)), px(y));
     let who = mark.store.map(|store| store.to_string());
     Some(html! {
         <g {class} key={line.number} transform={place} data-testid="timeline-mark">
-            <title>{ format!("{} {}", who.unwrap_or_default(), cx.say(&words)) }</title>
+            <title>{ format!("{} {}", who.unwrap_or_default(), cx.format(&text)) }</title>
             <circle r="8" />
-            <use href={format!("#i-{}", mark.sign)} x="-5.5" y="-5.5" width="11" height="11" />
+            <use href={format!("#i-{}", mark.icon_name)} x="-5.5" y="-5.5" width="11" height="11" />
         </g>
     })
 }
 
-fn turn(body: &FactBody) -> &'static str {
+fn fact_icon(body: &FactBody) -> &'static str {
     match body {
         FactBody::Raft(RaftFact::SnapshotRestored { .. }) => "snapshot",
         FactBody::Crashed(_) => "power",
@@ -126,42 +132,44 @@ fn turn(body: &FactBody) -> &'static str {
 }
 
 /// A cluster-wide mark.
-const fn above(sign: &'static str) -> Mark {
+const fn cluster_mark(icon_name: &'static str) -> Mark {
     Mark {
         store: None,
         region: None,
-        sign,
+        icon_name,
     }
 }
 
 fn action_mark(action: &Action) -> Mark {
-    let on = |store: &StoreId, sign| Mark {
+    let on = |store: &StoreId, icon_name| Mark {
         store: Some(*store),
         region: None,
-        sign,
+        icon_name,
     };
     match action {
         Action::Resume { store } => on(store, "play"),
         Action::Rule { store, .. } => on(store, "shieldx"),
         Action::Drift { store, .. } => on(store, "hourglass"),
         Action::CrashAt { store, .. } => on(store, "hourglass"),
-        Action::Workload(_) => above("client"),
-        Action::AddStore => above("plus"),
-        Action::Heal => above("heal"),
-        Action::Partition { .. } | Action::Block { .. } | Action::Link { .. } => above("partition"),
+        Action::Workload(_) => cluster_mark("client"),
+        Action::AddStore => cluster_mark("plus"),
+        Action::Heal => cluster_mark("heal"),
+        Action::Partition { .. } | Action::Block { .. } | Action::Link { .. } => {
+            cluster_mark("partition")
+        }
         Action::Admin { store, request } => Mark {
             region: Some(request.region),
-            ..on(store, asked(&request.command))
+            ..on(store, admin_icon(&request.command))
         },
-        Action::Operator { request } => ordered(request),
-        _ => match commands::of(action) {
+        Action::Operator { request } => operator_mark(request),
+        _ => match commands::for_action(action) {
             Some((command, store)) => on(&store, command.icon),
-            None => above("settings"),
+            None => cluster_mark("settings"),
         },
     }
 }
 
-const fn asked(command: &AdminCommand) -> &'static str {
+const fn admin_icon(command: &AdminCommand) -> &'static str {
     match command {
         AdminCommand::TransferLeader { .. } => "transfer",
         AdminCommand::Campaign => "bolt",
@@ -172,8 +180,8 @@ const fn asked(command: &AdminCommand) -> &'static str {
     }
 }
 
-fn ordered(request: &OperatorRequest) -> Mark {
-    let (region, store, sign) = match request {
+fn operator_mark(request: &OperatorRequest) -> Mark {
+    let (region, store, icon_name) = match request {
         OperatorRequest::AddPeer { region, store } => (Some(region), Some(store), "plus"),
         OperatorRequest::RemovePeer { region, store } => (Some(region), Some(store), "x"),
         OperatorRequest::MovePeer { region, to, .. } => (Some(region), Some(to), "move"),
@@ -186,6 +194,6 @@ fn ordered(request: &OperatorRequest) -> Mark {
     Mark {
         store: store.copied(),
         region: region.copied(),
-        sign,
+        icon_name,
     }
 }

@@ -16,7 +16,7 @@ use crate::{
     update::DockMsg,
     view::{
         command_buttons,
-        context::{ViewContext, yes},
+        context::{ViewContext, bool_attr},
         icons::icon,
     },
 };
@@ -33,7 +33,7 @@ pub fn dock(cx: ViewContext<'_>) -> Html {
             let workload = command_buttons::button(cx, commands::WORKLOAD.command());
             (
                 client_panel(cx),
-                html! { <>{ note(cx.t("client-sub")) }{ workload }</> },
+                html! { <>{ render_note(cx.t("client-sub")) }{ workload }</> },
             )
         }
         Panel::Events => (feed::feed(cx), feed::controls(cx)),
@@ -44,21 +44,21 @@ pub fn dock(cx: ViewContext<'_>) -> Html {
     let fold = cx.t(if folded { "dock-open" } else { "dock-fold" });
     html! {
         <section id="dock" class={classes!("dock", folded.then_some("is-folded"))}
-            data-testid="dock" data-folded={yes(folded)} aria-label={cx.t("dock-label")}
-            style={format!("--lanes:{lanes};--lane:{}px;--load:{}px", px(log::lane(cx)),
+            data-testid="dock" data-folded={bool_attr(folded)} aria-label={cx.t("dock-label")}
+            style={format!("--lanes:{lanes};--lane:{}px;--load:{}px", px(log::row_height(cx)),
                 px(load::height(cx)))}>
             <div class="dk-panel">
                 <div class="dk-head">
-                    { tabs(cx) }
-                    { if folded { note(String::new()) } else { controls } }
+                    { render_tabs(cx) }
+                    { if folded { render_note(String::new()) } else { controls } }
                 </div>
                 if !folded { { panel } }
             </div>
             <div class="dk-log">
                 <div class="dk-head">
-                    { log::head(cx, LOG_COLUMNS) }
+                    { log::header(cx, LOG_COLUMNS) }
                     <button type="button" class="ib sm dk-fold" data-testid="dock-fold"
-                        aria-expanded={yes(!folded)} aria-label={fold.clone()} title={fold}
+                        aria-expanded={bool_attr(!folded)} aria-label={fold.clone()} title={fold}
                         onclick={cx.on(DockMsg::Fold(!folded))}>{ icon("chevron") }</button>
                 </div>
                 if !folded { { log::matrix(cx, LOG_COLUMNS) } }
@@ -67,8 +67,8 @@ pub fn dock(cx: ViewContext<'_>) -> Html {
     }
 }
 
-fn tabs(cx: ViewContext<'_>) -> Html {
-    let tab = |panel: Panel, id: &'static str, words: String| {
+fn render_tabs(cx: ViewContext<'_>) -> Html {
+    let tab = |panel: Panel, id: &'static str, text: String| {
         let on = match cx.state.dock.panel {
             Panel::Client | Panel::Events => cx.state.dock.panel == panel,
             Panel::Timeline | Panel::Log | Panel::Inspect | Panel::Lesson => {
@@ -76,8 +76,8 @@ fn tabs(cx: ViewContext<'_>) -> Html {
             }
         };
         html! {
-            <button type="button" role="tab" data-testid={id} aria-selected={yes(on)}
-                onclick={cx.on(DockMsg::Panel(panel))}>{ words }</button>
+            <button type="button" role="tab" data-testid={id} aria-selected={bool_attr(on)}
+                onclick={cx.on(DockMsg::Panel(panel))}>{ text }</button>
         }
     };
     html! {
@@ -89,8 +89,8 @@ fn tabs(cx: ViewContext<'_>) -> Html {
     }
 }
 
-fn note(words: String) -> Html {
-    html! { <span class="dk-sub grow">{ words }</span> }
+fn render_note(text: String) -> Html {
+    html! { <span class="dk-sub grow">{ text }</span> }
 }
 
 fn client_panel(cx: ViewContext<'_>) -> Html {

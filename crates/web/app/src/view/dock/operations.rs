@@ -8,19 +8,19 @@ use yew::prelude::*;
 
 use crate::{
     i18n::{
-        format::{clip, repeated, seconds, shown},
+        format::{clip, display_bytes, find_duplicate, seconds},
         variants,
     },
     state::client::command_name,
     update::PastMsg,
     view::{
         button::button,
-        context::{ViewContext, yes},
+        context::{ViewContext, bool_attr},
     },
 };
 
 /// Maximum number of characters shown of a scan result.
-const PAIRS_SHOWN: usize = 4_000;
+const MAX_SCAN_CHARS: usize = 4_000;
 
 /// The list, newest first.
 pub fn operations(cx: ViewContext<'_>) -> Html {
@@ -35,44 +35,44 @@ pub fn operations(cx: ViewContext<'_>) -> Html {
     }
     html! {
         <ul class="ops" aria-label={cx.t("operations-label")}>
-            { for operations.iter().rev().map(|one| operation(cx, one)) }
+            { for operations.iter().rev().map(|op| render_operation(cx, op)) }
         </ul>
     }
 }
 
-fn operation(cx: ViewContext<'_>, one: &OperationFrame) -> Html {
-    let state = variants::operation(&one.state);
+fn render_operation(cx: ViewContext<'_>, op: &OperationFrame) -> Html {
+    let state = variants::operation_name(&op.state);
     let optional = |store: Option<types::id::StoreId>| {
         store
             .map(|store| store.get().to_string())
             .unwrap_or_default()
     };
-    let command = variants::command_text(&one.command);
+    let command = variants::command_text(&op.command);
     html! {
-        <li class={classes!("op", format!("is-{state}"))} key={one.id.get()}
-            data-testid="operation" data-op={one.id.get().to_string()}
-            data-kind={command_name(&one.command)} data-state={state}
-            data-via={optional(one.via)} data-asked={optional(one.asked)}
-            data-sendings={one.sendings.to_string()}>
+        <li class={classes!("op", format!("is-{state}"))} key={op.id.get()}
+            data-testid="operation" data-op={op.id.get().to_string()}
+            data-kind={command_name(&op.command)} data-state={state}
+            data-via={optional(op.via)} data-asked={optional(op.asked)}
+            data-sendings={op.sendings.to_string()}>
             <i class="op-dot" aria-hidden="true"></i>
             <code title={command.clone()}>{ clip(&command, 64) }</code>
-            <span class="op-state">{ cx.t(variants::operation_key(&one.state)) }</span>
-            { result(cx, one) }
-            <small>{ detail(cx, one) }</small>
+            <span class="op-state">{ cx.t(variants::operation_key(&op.state)) }</span>
+            { render_result(cx, op) }
+            <small>{ operation_details(cx, op) }</small>
             { button(cx, "why-ask", "why-operation", "", "why-ask",
-                PastMsg::WhyThis(WhyTopic::Operation(one.id))) }
+                PastMsg::WhyTopic(WhyTopic::Operation(op.id))) }
         </li>
     }
 }
 
 /// When the operation started, which store got it, and how often it was sent.
-fn detail(cx: ViewContext<'_>, one: &OperationFrame) -> String {
-    let when = format!("{} s", seconds(one.submitted.get()));
-    let asked = cx.state.operation_detail(one);
-    let asked = asked.map_or_else(String::new, |asked| format!(" · {}", cx.say(&asked)));
-    let took = match &one.state {
+fn operation_details(cx: ViewContext<'_>, op: &OperationFrame) -> String {
+    let when = format!("{} s", seconds(op.submitted.get()));
+    let asked = cx.state.operation_detail(op);
+    let asked = asked.map_or_else(String::new, |asked| format!(" · {}", cx.format(&asked)));
+    let took = match &op.state {
         OperationState::Done { at, .. } | OperationState::Failed { at, .. } => {
-            let ms = at.since(one.submitted) / 1_000;
+            let ms = at.since(op.submitted) / 1_000;
             format!(" · {ms} ms")
         }
         OperationState::Open
@@ -82,8 +82,8 @@ fn detail(cx: ViewContext<'_>, one: &OperationFrame) -> String {
     format!("{when}{asked}{took}")
 }
 
-fn result(cx: ViewContext<'_>, one: &OperationFrame) -> Html {
-    let (text, found) = match &one.state {
+fn render_result(cx: ViewContext<'_>, op: &OperationFrame) -> Html {
+    let (text, found) = match &op.state {
         OperationState::Open => return Html::default(),
         OperationState::Done { result, .. } => match result {
             CommandResult::Put
@@ -95,34 +95,40 @@ fn result(cx: ViewContext<'_>, one: &OperationFrame) -> Html {
             }
             CommandResult::CompareAndSet { found, .. } => {
                 let nothing = || cx.t("operation-nothing-there");
-                let value = found.as_ref().map_or_else(nothing, |value| shown(value));
+                let value = found
+                    .as_ref()
+                    .map_or_else(nothing, |value| display_bytes(value));
                 (
                     cx.tr("operation-not-swapped", [("value", value.into())]),
                     false,
                 )
             }
             CommandResult::Get { value: None } => (cx.t("operation-nothing-there"), false),
-            CommandResult::Get { value: Some(value) } => (shown(value), true),
+            CommandResult::Get { value: Some(value) } => (display_bytes(value), true),
             CommandResult::Scan { pairs } => {
                 let text: Vec<String> = pairs
                     .iter()
-                    .map(|(key, value)| format!("{} = {}", shown(key), shown(value)))
+                    .map(|(key, value)| {
+                        format!("{} = {}", display_bytes(key), display_bytes(value))
+                    })
                     .collect();
                 let found = !text.is_empty();
                 let none = || cx.t("operation-nothing-there");
-                let all = || clip(&text.join(", "), PAIRS_SHOWN);
+                let all = || clip(&text.join(", "), MAX_SCAN_CHARS);
                 (if found { all() } else { none() }, found)
             }
         },
-        OperationState::Failed { error, .. } => (cx.say(&variants::reply(error)), false),
+        OperationState::Failed { error, .. } => {
+            (cx.format(&variants::describe_reply_error(error)), false)
+        }
         OperationState::Unknown { .. } => (cx.t("operation-unknown-explained"), false),
         OperationState::NeverSent { .. } => (cx.t("operation-never-sent-explained"), false),
     };
-    let is_value = matches!(one.state, OperationState::Done { .. }) && found;
+    let is_value = matches!(op.state, OperationState::Done { .. }) && found;
     html! {
         <span class={if is_value { "op-result is-value" } else { "op-result" }}
-            data-testid="operation-result" data-found={yes(found)} title={text.clone()}>
-            if let Some(part) = repeated(&text).filter(|_| is_value) {
+            data-testid="operation-result" data-found={bool_attr(found)} title={text.clone()}>
+            if let Some(part) = find_duplicate(&text).filter(|_| is_value) {
                 <mark>{ cx.tr("operation-twice", [("part", part.to_owned().into())]) }</mark>{ " " }
             }
             { text }

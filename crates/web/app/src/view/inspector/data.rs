@@ -4,14 +4,13 @@ use types::view::StoreView;
 use yew::prelude::*;
 
 use crate::{
-    i18n::format::{SHOWN_MAX, clip, hex, shown, shown_in},
+    i18n::format::{MAX_SHOWN_BYTES, clip, display_bytes, display_key, hex},
     view::{
         context::ViewContext,
         inspector::{
-            absent,
             fields::heading,
             list::{column, list},
-            shown_peer,
+            render_no_peer, shown_peer,
         },
     },
 };
@@ -19,7 +18,7 @@ use crate::{
 /// Renders the *Data* tab.
 pub fn data(cx: ViewContext<'_>, view: &StoreView) -> Html {
     let Some(peer) = shown_peer(cx, view) else {
-        return absent(cx);
+        return render_no_peer(cx);
     };
     let head = html! {
         <div class="vl-head kv-row" role="row">
@@ -37,13 +36,14 @@ pub fn data(cx: ViewContext<'_>, view: &StoreView) -> Html {
     }
     let pair = |at: usize| {
         let (cf, key, value) = &peer.data[at];
-        let name = shown_in(*cf, key);
+        let name = display_key(*cf, key);
         html! {
             <div class="vl-row kv-row" role="row" data-testid="pair" data-family={cf.name()}
-                data-key-hex={hex(key)} data-value-hex={hex(&value[..value.len().min(SHOWN_MAX)])}>
+                data-key-hex={hex(key)}
+                data-value-hex={hex(&value[..value.len().min(MAX_SHOWN_BYTES)])}>
                 <code role="cell" title={name.clone()}>{ clip(&name, 32) }</code>
-                <code role="cell" title={clip(&shown(value), 400)}>
-                    { clip(&shown(value), 40) }
+                <code role="cell" title={clip(&display_bytes(value), 400)}>
+                    { clip(&display_bytes(value), 40) }
                 </code>
             </div>
         }

@@ -38,7 +38,12 @@ impl Field {
 
     /// A field with a short note after its value.
     #[must_use]
-    pub fn noted(id: &'static str, key: &'static str, value: &impl ToString, note: &str) -> Self {
+    pub fn with_note(
+        id: &'static str,
+        key: &'static str,
+        value: &impl ToString,
+        note: &str,
+    ) -> Self {
         let value = value.to_string();
         Self {
             id,
@@ -51,7 +56,12 @@ impl Field {
 
     /// A field that shows `shown` instead of its value.
     #[must_use]
-    pub fn drawn(id: &'static str, key: &'static str, value: &impl ToString, shown: Html) -> Self {
+    pub fn with_html(
+        id: &'static str,
+        key: &'static str,
+        value: &impl ToString,
+        shown: Html,
+    ) -> Self {
         Self {
             id,
             key,
@@ -63,14 +73,14 @@ impl Field {
 
     /// Makes the value a button that asks *Why?* about `topic`.
     #[must_use]
-    pub const fn explained(mut self, topic: WhyTopic) -> Self {
+    pub const fn with_why_topic(mut self, topic: WhyTopic) -> Self {
         self.topic = Some(topic);
         self
     }
 }
 
-/// Fields in two columns, or in one column if `one` is true.
-pub fn fields(cx: ViewContext<'_>, one: bool, list: Vec<Field>) -> Html {
+/// Fields in two columns, or in one column if `single_column` is set.
+pub fn fields(cx: ViewContext<'_>, single_column: bool, list: Vec<Field>) -> Html {
     let line = |field: Field| {
         html! {
             <div data-testid="field" data-field={field.id} data-value={field.value}>
@@ -79,7 +89,7 @@ pub fn fields(cx: ViewContext<'_>, one: bool, list: Vec<Field>) -> Html {
                     if let Some(topic) = field.topic {
                         <button type="button" class="why-ask" title={cx.t("why-ask")}
                             data-testid={format!("why-{}", field.id)}
-                            onclick={cx.on(PastMsg::WhyThis(topic))}>{ field.shown }</button>
+                            onclick={cx.on(PastMsg::WhyTopic(topic))}>{ field.shown }</button>
                     } else {
                         { field.shown }
                     }
@@ -88,11 +98,13 @@ pub fn fields(cx: ViewContext<'_>, one: bool, list: Vec<Field>) -> Html {
         }
     };
     html! {
-        <dl class={classes!("kv", one.then_some("one"))}>{ for list.into_iter().map(line) }</dl>
+        <dl class={classes!("kv", single_column.then_some("one"))}>
+            { for list.into_iter().map(line) }
+        </dl>
     }
 }
 
 /// A heading with a note at its right end.
-pub fn heading(words: String, note: String) -> Html {
-    html! { <h3>{ words }<span class="note">{ note }</span></h3> }
+pub fn heading(text: String, note: String) -> Html {
+    html! { <h3>{ text }<span class="note">{ note }</span></h3> }
 }

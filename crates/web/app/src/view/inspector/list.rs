@@ -13,16 +13,18 @@ use crate::{
 };
 
 /// The height of a row in pixels.
-pub const ROW: f64 = 24.0;
+pub const ROW_HEIGHT: f64 = 24.0;
 /// How many rows are rendered at once.
-const IN_PAGE: usize = 48;
+const RENDERED_ROWS: usize = 48;
 
 /// Which of `count` rows to render when the list is scrolled down by `scroll` pixels.
 #[must_use]
-pub fn window(count: usize, scroll: f64) -> Range<usize> {
-    let above = (scroll / ROW) as usize;
-    let first = above.saturating_sub(8).min(count.saturating_sub(IN_PAGE));
-    first..(first + IN_PAGE).min(count)
+pub fn visible_range(count: usize, scroll: f64) -> Range<usize> {
+    let above = (scroll / ROW_HEIGHT) as usize;
+    let first = above
+        .saturating_sub(8)
+        .min(count.saturating_sub(RENDERED_ROWS));
+    first..(first + RENDERED_ROWS).min(count)
 }
 
 /// A list of `count` rows with equal heights. `row` renders the row at a position.
@@ -33,7 +35,7 @@ pub fn list(
     head: Html,
     row: impl Fn(usize) -> Html,
 ) -> Html {
-    let range = window(count, cx.state.inspector.scroll);
+    let range = visible_range(count, cx.state.inspector.scroll);
     let scrolled = cx.send.reform(|event: Event| {
         let list: Option<HtmlElement> = event.target().and_then(|target| target.dyn_into().ok());
         Msg::Store(StoreMsg::Scroll(
@@ -44,8 +46,8 @@ pub fn list(
     // top.
     let region = cx.state.region().map(|region| region.id);
     let key = format!("{id} {:?} {region:?}", cx.state.selected);
-    let above = range.start as f64 * ROW;
-    let below = (count - range.end) as f64 * ROW;
+    let above = range.start as f64 * ROW_HEIGHT;
+    let below = (count - range.end) as f64 * ROW_HEIGHT;
     html! {
         <div {key} class={classes!("vlist", id)} data-testid={id} data-count={count.to_string()}
             data-first={range.start.to_string()} data-last={range.end.to_string()}
@@ -69,10 +71,10 @@ mod tests {
 
     #[test]
     fn window_covers_only_rows_near_viewport() {
-        assert_eq!(window(10, 0.0), 0..10);
-        assert_eq!(window(1_000, 0.0), 0..48);
-        let far = window(1_000, 500.0 * ROW);
+        assert_eq!(visible_range(10, 0.0), 0..10);
+        assert_eq!(visible_range(1_000, 0.0), 0..48);
+        let far = visible_range(1_000, 500.0 * ROW_HEIGHT);
         assert!(far.contains(&500) && far.contains(&530) && far.len() == 48);
-        assert_eq!(window(1_000, 1e9).end, 1_000);
+        assert_eq!(visible_range(1_000, 1e9).end, 1_000);
     }
 }

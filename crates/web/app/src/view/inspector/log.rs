@@ -10,18 +10,17 @@ use yew::prelude::*;
 
 use crate::{
     i18n::{
-        format::{clip, shown},
+        format::{clip, display_bytes},
         variants,
     },
     state::{client::command_name, is_alive},
     update::PastMsg,
     view::{
-        context::{ViewContext, term_pill, yes},
+        context::{ViewContext, bool_attr, term_pill},
         icons::icon,
         inspector::{
-            absent,
             list::{column, list},
-            shown_peer,
+            render_no_peer, shown_peer,
         },
     },
 };
@@ -29,7 +28,7 @@ use crate::{
 /// Renders the *Log* tab.
 pub fn log(cx: ViewContext<'_>, store: &StoreFrame, view: &StoreView) -> Html {
     let Some(peer) = shown_peer(cx, view) else {
-        return absent(cx);
+        return render_no_peer(cx);
     };
     let head = html! {
         <div class="vl-head lg-row" role="row">
@@ -41,7 +40,7 @@ pub fn log(cx: ViewContext<'_>, store: &StoreFrame, view: &StoreView) -> Html {
     html! {
         <>
             { list(cx, "log-list", count, head, |at| {
-                entry(cx, (store, peer), &peer.log[count - 1 - at])
+                render_entry(cx, (store, peer), &peer.log[count - 1 - at])
             }) }
             <p class="vl-foot" data-testid="log-truncated"
                 data-index={peer.truncated.index.to_string()}>
@@ -54,7 +53,7 @@ pub fn log(cx: ViewContext<'_>, store: &StoreFrame, view: &StoreView) -> Html {
     }
 }
 
-fn entry(
+fn render_entry(
     cx: ViewContext<'_>,
     (frame, peer): (&StoreFrame, &PeerView),
     view: &LogEntryView,
@@ -67,14 +66,14 @@ fn entry(
     let verb = command.map(command_name);
     let committed = entry.index <= peer.hard_state.commit;
     let text = match &view.proposal {
-        Some(Proposal::Request(request)) => clip(&operand(&request.command), 40),
+        Some(Proposal::Request(request)) => clip(&format_operands(&request.command), 40),
         Some(Proposal::CompactLog { to }) => {
             cx.tr("entry-compact", [("index", to.index.to_string().into())])
         }
         Some(Proposal::Split(split)) => cx.tr(
             "entry-split",
             [
-                ("key", clip(&shown(&split.key), 20).into()),
+                ("key", clip(&display_bytes(&split.key), 20).into()),
                 ("region", split.new_region.to_string().into()),
             ],
         ),
@@ -83,8 +82,8 @@ fn entry(
     html! {
         <div class={classes!("vl-row", "lg-row", (!committed).then_some("unc"))} role="row"
             key={entry.index.get()} data-testid="entry" data-index={entry.index.to_string()}
-            data-term={entry.term.get().to_string()} data-kind={variants::entry(entry.kind)}
-            data-command={verb.unwrap_or_default()} data-committed={yes(committed)}>
+            data-term={entry.term.get().to_string()} data-kind={variants::entry_name(entry.kind)}
+            data-command={verb.unwrap_or_default()} data-committed={bool_attr(committed)}>
             <span class="n" role="cell">{ entry.index.get() }</span>
             <span role="cell">{ term_pill(entry.term) }</span>
             <span class="lg-text" role="cell" title={text.clone()}>
@@ -94,25 +93,30 @@ fn entry(
                 <button type="button" class="lg-held" data-testid="why-entry" data-about="entry"
                     data-store={store.get().to_string()} data-index={entry.index.to_string()}
                     aria-label={cx.t("why-ask")} aria-describedby="about"
-                    onclick={cx.on(PastMsg::WhyThis(WhyTopic::Entry(store, entry.index)))}>
-                    { held(cx, frame, peer, entry.index) }
+                    onclick={cx.on(PastMsg::WhyTopic(WhyTopic::Entry(store, entry.index)))}>
+                    { render_replication_status(cx, frame, peer, entry.index) }
                 </button>
             </span>
         </div>
     }
 }
 
-fn operand(command: &Command) -> String {
+fn format_operands(command: &Command) -> String {
     let text = variants::command_text(command);
     let verb = command_name(command).len() + 1;
     text.get(verb..)
         .map(str::to_owned)
-        .unwrap_or_else(|| shown(command.key()))
+        .unwrap_or_else(|| display_bytes(command.key()))
 }
 
 /// A check mark if the entry is committed. Otherwise, the number of voters that this leader knows
 /// to have it.
-fn held(cx: ViewContext<'_>, store: &StoreFrame, peer: &PeerView, index: LogIndex) -> Html {
+fn render_replication_status(
+    cx: ViewContext<'_>,
+    store: &StoreFrame,
+    peer: &PeerView,
+    index: LogIndex,
+) -> Html {
     if index <= peer.hard_state.commit {
         return html! { <span class="ok-t">{ icon("check") }</span> };
     }

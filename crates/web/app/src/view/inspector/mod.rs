@@ -9,7 +9,7 @@ pub mod storage;
 pub mod store;
 
 use types::{
-    frame::{Life, StoreFrame},
+    frame::{ProcessStatus, StoreFrame},
     permission::Permission,
     view::{PeerView, StoreView},
 };
@@ -23,7 +23,7 @@ use crate::{
     view::{
         button::button,
         command_buttons,
-        context::{ViewContext, yes},
+        context::{ViewContext, bool_attr},
         icons::{icon, role_icon},
     },
 };
@@ -43,17 +43,19 @@ pub fn inspector(cx: ViewContext<'_>) -> Html {
             aria-label={cx.t("inspector-label")}>
             <div class="in-head">
                 <h2 class="in-who">{ id.to_string() }</h2>
-                { peer(cx, store) }
+                { render_peer(cx, store) }
                 <span class="spacer"></span>
-                if let Some(store) = store { { role(cx, store) }{ power(cx, store) } }
+                if let Some(store) = store {
+                    { render_role(cx, store) }{ render_power_button(cx, store) }
+                }
             </div>
-            { tabs(cx) }
-            if let Some(store) = store { { body(cx, store) }{ foot(cx, store) } }
+            { render_tabs(cx) }
+            if let Some(store) = store { { render_body(cx, store) }{ render_footer(cx, store) } }
         </aside>
     }
 }
 
-fn peer(cx: ViewContext<'_>, store: Option<&StoreFrame>) -> Html {
+fn render_peer(cx: ViewContext<'_>, store: Option<&StoreFrame>) -> Html {
     match store.and_then(|store| store.peer) {
         Some(peer) => html! {
             <span class="in-peer">
@@ -64,7 +66,7 @@ fn peer(cx: ViewContext<'_>, store: Option<&StoreFrame>) -> Html {
     }
 }
 
-fn role(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
+fn render_role(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     html! {
         <span class="in-role">
             <button type="button" class="why-ask" data-testid="why-ask"
@@ -82,12 +84,14 @@ fn role(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     }
 }
 
-fn power(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
+fn render_power_button(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let id = store.id;
     let allows = |permission| cx.state.setup.options.allows(permission);
     match store.life {
-        Life::Crashed | Life::Stopped(_) if !allows(Permission::Restart) => Html::default(),
-        Life::Crashed | Life::Stopped(_) => html! {
+        ProcessStatus::Crashed | ProcessStatus::Stopped(_) if !allows(Permission::Restart) => {
+            Html::default()
+        }
+        ProcessStatus::Crashed | ProcessStatus::Stopped(_) => html! {
             <button type="button" class="btn sm" data-testid="inspector-start"
                 title={format!("{} (R)", cx.t("action-start"))} disabled={cx.state.is_read_only()}
                 onclick={cx.on(Msg::RunOnSelected(commands::START.on(id)))}>
@@ -95,7 +99,7 @@ fn power(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
             </button>
         },
         _ if !allows(Permission::Crash) => Html::default(),
-        Life::Starting | Life::Up | Life::Late | Life::Paused => html! {
+        _ => html! {
             <button type="button" class="btn sm danger" data-testid="inspector-crash"
                 title={format!("{} (K)", cx.t("action-crash"))} disabled={cx.state.is_read_only()}
                 onclick={cx.on(Msg::RunOnSelected(commands::CRASH.on(id)))}>
@@ -105,10 +109,10 @@ fn power(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     }
 }
 
-fn tabs(cx: ViewContext<'_>) -> Html {
+fn render_tabs(cx: ViewContext<'_>) -> Html {
     let open = cx.state.inspector.tab;
     let tab = |tab: Tab| {
-        let (id, words) = match tab {
+        let (id, text) = match tab {
             Tab::Store => ("tab-store", cx.t("tab-store")),
             Tab::Raft => ("tab-raft", cx.t("tab-raft")),
             Tab::Log => ("tab-log", cx.t("tab-log")),
@@ -116,9 +120,9 @@ fn tabs(cx: ViewContext<'_>) -> Html {
             Tab::Data => ("tab-data", cx.t("tab-data")),
         };
         html! {
-            <button type="button" role="tab" data-testid={id} aria-selected={yes(tab == open)}
+            <button type="button" role="tab" data-testid={id} aria-selected={bool_attr(tab == open)}
                 tabindex={if tab == open { "0" } else { "-1" }}
-                onclick={cx.on(StoreMsg::Tab(tab))}>{ words }</button>
+                onclick={cx.on(StoreMsg::Tab(tab))}>{ text }</button>
         }
     };
     html! {
@@ -128,7 +132,7 @@ fn tabs(cx: ViewContext<'_>) -> Html {
     }
 }
 
-fn body(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
+fn render_body(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let inspector = &cx.state.inspector;
     let view = inspector
         .view
@@ -138,61 +142,61 @@ fn body(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
         (Tab::Store, view) => store::store(cx, store, view),
         (Tab::Storage, view) => storage::storage(cx, store, view),
         // A store that is down does not respond.
-        (Tab::Raft | Tab::Log | Tab::Data, None) if inspector.silent.is_some() => Html::default(),
+        (Tab::Raft | Tab::Log | Tab::Data, None) if inspector.error.is_some() => Html::default(),
         (Tab::Raft, view) => raft::raft(cx, store, view),
         (Tab::Log, Some(view)) => log::log(cx, store, view),
         (Tab::Data, Some(view)) => data::data(cx, view),
-        (Tab::Log | Tab::Data, None) => waiting(),
+        (Tab::Log | Tab::Data, None) => render_placeholder(),
     };
     html! {
         <div class="in-body" role="tabpanel" tabindex="0" aria-label={cx.t("inspector-label")}>
-            { silent(cx, store) }
-            { left(cx, view.is_some()) }
+            { render_error_note(cx, store) }
+            { render_stale_note(cx, view.is_some()) }
             { content }
         </div>
     }
 }
 
 /// The store or region commands below the tabs.
-fn foot(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
+fn render_footer(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     match cx.state.inspector.tab {
-        Tab::Store => command_buttons::on_store(cx, store),
-        Tab::Raft => command_buttons::on_region(cx, store),
+        Tab::Store => command_buttons::store_commands(cx, store),
+        Tab::Raft => command_buttons::region_commands(cx, store),
         Tab::Log | Tab::Storage | Tab::Data => Html::default(),
     }
 }
 
-fn silent(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
-    if let Life::Stopped(stop) = &store.life {
+fn render_error_note(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
+    if let ProcessStatus::Stopped(stop) = &store.life {
         return html! {
             <p class="in-note bad" data-testid="inspector-stop">
-                { icon("warn") }<span>{ cx.say(&variants::stop(stop)) }</span>
+                { icon("warn") }<span>{ cx.format(&variants::describe_stop(stop)) }</span>
             </p>
         };
     }
-    let Some(error) = &cx.state.inspector.silent else {
+    let Some(error) = &cx.state.inspector.error else {
         return Html::default();
     };
     html! {
         <p class="in-note" data-testid="inspector-silent">
-            { icon("info") }<span>{ cx.say(&variants::query(error)) }</span>
+            { icon("info") }<span>{ cx.format(&variants::describe_query_error(error)) }</span>
         </p>
     }
 }
 
 /// A note for an unresponsive store, for which the page shows its last response or only its disk.
-fn left(cx: ViewContext<'_>, spoke: bool) -> Html {
+fn render_stale_note(cx: ViewContext<'_>, has_response: bool) -> Html {
     let inspector = &cx.state.inspector;
-    if inspector.silent.is_none() || inspector.tab == Tab::Storage {
+    if inspector.error.is_none() || inspector.tab == Tab::Storage {
         return Html::default();
     }
-    let words = match spoke {
+    let text = match has_response {
         true => cx.t("inspector-last-said"),
         false => cx.t("inspector-disk-left"),
     };
     html! {
         <p class="in-left" data-testid="inspector-left">
-            { words }
+            { text }
             { button(cx, "btn sm", "inspector-rows", "", "action-rows",
                 StoreMsg::Tab(Tab::Storage)) }
         </p>
@@ -206,9 +210,9 @@ fn shown_peer<'a>(cx: ViewContext<'_>, view: &'a StoreView) -> Option<&'a PeerVi
 }
 
 /// A note that the store has no peer of the region.
-fn absent(cx: ViewContext<'_>) -> Html {
+fn render_no_peer(cx: ViewContext<'_>) -> Html {
     let Some(region) = cx.state.region() else {
-        return waiting();
+        return render_placeholder();
     };
     let region = region.id.to_string();
     html! {
@@ -218,7 +222,7 @@ fn absent(cx: ViewContext<'_>) -> Html {
     }
 }
 
-fn waiting() -> Html {
+fn render_placeholder() -> Html {
     let line = |width: u32| {
         html! {
             <div class="sk-row">

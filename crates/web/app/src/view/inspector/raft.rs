@@ -13,36 +13,37 @@ use crate::{
     i18n::variants,
     state::{is_alive, small_sort, store_state},
     view::{
-        context::{ViewContext, term_pill, yes},
+        context::{ViewContext, bool_attr, term_pill},
         explanation,
         inspector::{
-            absent,
             fields::{Field, fields, heading},
-            shown_peer, waiting,
+            render_no_peer, render_placeholder, shown_peer,
         },
-        ruler::range,
+        ruler::format_key_range,
     },
 };
 
 /// Renders the *Raft* tab.
 pub fn raft(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&StoreView>) -> Html {
-    let Some(view) = view else { return waiting() };
+    let Some(view) = view else {
+        return render_placeholder();
+    };
     let Some(peer) = shown_peer(cx, view) else {
-        return absent(cx);
+        return render_no_peer(cx);
     };
     html! {
         <>
             { heading(cx.t("heading-peer"), String::new()) }
-            { fields(cx, false, state(cx, store, peer)) }
+            { fields(cx, false, state_fields(cx, store, peer)) }
             // Both are only in memory.
             if is_alive(&store.life) {
-                { progress(cx, store, peer) }
-                { votes(cx, store, peer) }
+                { render_progress(cx, store, peer) }
+                { render_votes(cx, store, peer) }
             }
             { heading(cx.t("heading-region"), peer.region.id.to_string()) }
-            { fields(cx, true, shape(cx, peer)) }
+            { fields(cx, true, region_fields(cx, peer)) }
             { heading(cx.t("heading-apply"), String::new()) }
-            { fields(cx, false, apply(cx, peer)) }
+            { fields(cx, false, apply_fields(cx, peer)) }
         </>
     }
 }
@@ -51,32 +52,32 @@ fn store_of(region: &Region, peer: Option<PeerId>) -> Option<StoreId> {
     region.peer(peer?).map(|peer| peer.store)
 }
 
-fn named(region: &Region, peer: Option<PeerId>, none: String) -> Html {
+fn render_store_name(region: &Region, peer: Option<PeerId>, none: String) -> Html {
     match store_of(region, peer) {
         Some(store) => html! { { store.to_string() } },
         None => html! { <small>{ none }</small> },
     }
 }
 
-fn number(store: Option<StoreId>) -> String {
+fn store_id_attr(store: Option<StoreId>) -> String {
     store
         .map(|store| store.get().to_string())
         .unwrap_or_default()
 }
 
-fn state(cx: ViewContext<'_>, frame: &StoreFrame, peer: &PeerView) -> Vec<Field> {
+fn state_fields(cx: ViewContext<'_>, frame: &StoreFrame, peer: &PeerView) -> Vec<Field> {
     let store = frame.id;
     let region = &peer.region;
     let hard = peer.hard_state;
     let of_ticks = |ticks: u32| cx.tr("field-of-ticks", [("ticks", ticks.to_string().into())]);
     let timer = match peer.role {
-        Role::Leader => Field::noted(
+        Role::Leader => Field::with_note(
             "heartbeat",
             "field-heartbeat",
             &peer.heartbeat.0,
             &of_ticks(peer.heartbeat.1),
         ),
-        Role::Follower | Role::PreCandidate | Role::Candidate => Field::noted(
+        Role::Follower | Role::PreCandidate | Role::Candidate => Field::with_note(
             "election",
             "field-election",
             &peer.election.0,
@@ -84,31 +85,31 @@ fn state(cx: ViewContext<'_>, frame: &StoreFrame, peer: &PeerView) -> Vec<Field>
         ),
     };
     let mut all = vec![
-        Field::drawn("term", "field-term", &hard.term.get(), term_pill(hard.term))
-            .explained(WhyTopic::Vote(store)),
-        Field::drawn(
+        Field::with_html("term", "field-term", &hard.term.get(), term_pill(hard.term))
+            .with_why_topic(WhyTopic::Vote(store)),
+        Field::with_html(
             "vote",
             "field-vote",
-            &number(store_of(region, hard.vote)),
-            named(region, hard.vote, cx.t("nobody")),
+            &store_id_attr(store_of(region, hard.vote)),
+            render_store_name(region, hard.vote, cx.t("nobody")),
         )
-        .explained(WhyTopic::Vote(store)),
-        Field::drawn(
+        .with_why_topic(WhyTopic::Vote(store)),
+        Field::with_html(
             "role",
             "field-role",
-            &variants::role(peer.role),
+            &variants::role_name(peer.role),
             html! { { cx.t(variants::role_key(peer.role)) } },
         )
-        .explained(WhyTopic::Role(store)),
-        Field::drawn(
+        .with_why_topic(WhyTopic::Role(store)),
+        Field::with_html(
             "leader",
             "field-leader",
-            &number(store_of(region, peer.leader)),
-            named(region, peer.leader, cx.t("nobody")),
+            &store_id_attr(store_of(region, peer.leader)),
+            render_store_name(region, peer.leader, cx.t("nobody")),
         ),
         Field::plain("commit", "field-commit", &hard.commit)
-            .explained(WhyTopic::Entry(store, hard.commit)),
-        Field::noted(
+            .with_why_topic(WhyTopic::Entry(store, hard.commit)),
+        Field::with_note(
             "last",
             "field-last",
             &peer.last.index,
@@ -126,7 +127,7 @@ fn state(cx: ViewContext<'_>, frame: &StoreFrame, peer: &PeerView) -> Vec<Field>
 }
 
 /// The region's range, epoch and members, as this peer knows them.
-fn shape(cx: ViewContext<'_>, peer: &PeerView) -> Vec<Field> {
+fn region_fields(cx: ViewContext<'_>, peer: &PeerView) -> Vec<Field> {
     let region = &peer.region;
     let stores: Vec<String> = region
         .peers
@@ -134,30 +135,33 @@ fn shape(cx: ViewContext<'_>, peer: &PeerView) -> Vec<Field> {
         .map(|peer| peer.store.to_string())
         .collect();
     vec![
-        Field::plain("range", "field-range", &range(cx, region)),
+        Field::plain("range", "field-range", &format_key_range(cx, region)),
         Field::plain("epoch", "field-epoch", &region.epoch),
         Field::plain("stores", "field-on-stores", &stores.join(" ")),
     ]
 }
 
 /// The applied index, and how much of the log is compacted.
-fn apply(cx: ViewContext<'_>, peer: &PeerView) -> Vec<Field> {
+fn apply_fields(cx: ViewContext<'_>, peer: &PeerView) -> Vec<Field> {
     vec![
         Field::plain("applied", "field-applied", &peer.applied),
         Field::plain("flushed", "field-flushed", &peer.flushed),
-        Field::noted(
+        Field::with_note(
             "truncated",
             "field-truncated",
             &peer.truncated.index,
             &format!("t{}", peer.truncated.term.get()),
         ),
-        snapshot(cx, peer.snapshot),
+        snapshot_field(cx, peer.snapshot),
     ]
 }
 
 /// The peer's snapshot state.
-fn snapshot(cx: ViewContext<'_>, state: SnapshotState) -> Field {
-    let (name, key) = (variants::snapshot(state), variants::snapshot_key(state));
+fn snapshot_field(cx: ViewContext<'_>, state: SnapshotState) -> Field {
+    let (name, key) = (
+        variants::snapshot_name(state),
+        variants::snapshot_key(state),
+    );
     let (done, of) = match state {
         SnapshotState::Idle | SnapshotState::Generating => (0, 0),
         SnapshotState::Sending {
@@ -166,17 +170,17 @@ fn snapshot(cx: ViewContext<'_>, state: SnapshotState) -> Field {
         SnapshotState::Receiving { got, of, .. } => (u64::from(got), u64::from(of)),
         SnapshotState::Applying { moved, of, .. } => (moved, of),
     };
-    let words = cx.tr(
+    let text = cx.tr(
         key,
         [
             ("done", done.to_string().into()),
             ("of", of.to_string().into()),
         ],
     );
-    Field::drawn("snapshot", "field-snapshot", &name, html! { { words } })
+    Field::with_html("snapshot", "field-snapshot", &name, html! { { text } })
 }
 
-fn progress(cx: ViewContext<'_>, leader: &StoreFrame, peer: &PeerView) -> Html {
+fn render_progress(cx: ViewContext<'_>, leader: &StoreFrame, peer: &PeerView) -> Html {
     if peer.role != Role::Leader {
         return Html::default();
     }
@@ -193,16 +197,16 @@ fn progress(cx: ViewContext<'_>, leader: &StoreFrame, peer: &PeerView) -> Html {
         let store = store_of(&peer.region, Some(known.peer));
         let own = known.peer == peer.peer;
         let silence_us = store.and_then(|store| cx.state.silence_us(leader, store));
-        let (class, words) = match own {
+        let (class, text) = match own {
             true => ("pst self", cx.t("progress-self")),
             false => follower_state(cx, known_lag(peer.last.index, known.matched), silence_us),
         };
         html! {
             <tr class={own.then_some("self")} data-testid="progress"
-                data-peer-store={number(store)} data-match={known.matched.to_string()}
+                data-peer-store={store_id_attr(store)} data-match={known.matched.to_string()}
                 data-next={known.next.to_string()}>
                 <td><b>{ store.map(|store| store.to_string()) }</b></td>
-                <td><span class={class}>{ words }</span></td>
+                <td><span class={class}>{ text }</span></td>
                 <td class="n">{ known.matched.get() }</td>
                 <td class="n">{ known.next.get() }</td>
             </tr>
@@ -212,7 +216,7 @@ fn progress(cx: ViewContext<'_>, leader: &StoreFrame, peer: &PeerView) -> Html {
         <>
             { heading(
                 cx.t("heading-progress"),
-                needed(cx, leader, "progress-quorum"),
+                describe_quorum(cx, leader, "progress-quorum"),
             ) }
             <table class="tbl">
                 <thead><tr>
@@ -250,7 +254,7 @@ fn follower_state(
     }
 }
 
-fn votes(cx: ViewContext<'_>, store: &StoreFrame, peer: &PeerView) -> Html {
+fn render_votes(cx: ViewContext<'_>, store: &StoreFrame, peer: &PeerView) -> Html {
     let term = peer.hard_state.term;
     let (heading_key, term, yes_key, no_key) = match peer.role {
         Role::Candidate => ("heading-votes", term, "vote-granted", "vote-refused"),
@@ -279,7 +283,7 @@ fn votes(cx: ViewContext<'_>, store: &StoreFrame, peer: &PeerView) -> Html {
         html! {
             <tr class={own.then_some("self")} data-testid="vote"
                 data-voter={voter.get().to_string()}
-                data-granted={vote.map(yes).unwrap_or_default()}>
+                data-granted={vote.map(bool_attr).unwrap_or_default()}>
                 <td><b>{ voter.to_string() }</b></td>
                 <td><span class={class}>{ cx.t(key) }</span></td>
             </tr>
@@ -289,7 +293,7 @@ fn votes(cx: ViewContext<'_>, store: &StoreFrame, peer: &PeerView) -> Html {
         <>
             { heading(
                 cx.tr(heading_key, [("term", term.get().to_string().into())]),
-                needed(cx, store, "votes-needed"),
+                describe_quorum(cx, store, "votes-needed"),
             ) }
             <table class="tbl"><tbody>
                 { for cx.state.voters_seen_by(store).into_iter().map(row) }
@@ -299,7 +303,7 @@ fn votes(cx: ViewContext<'_>, store: &StoreFrame, peer: &PeerView) -> Html {
 }
 
 /// Describes the quorum that the store's peer needs.
-fn needed(cx: ViewContext<'_>, store: &StoreFrame, key: &str) -> String {
+fn describe_quorum(cx: ViewContext<'_>, store: &StoreFrame, key: &str) -> String {
     if store_state::joint(store).is_some() {
         return cx.t("joint-majorities");
     }
@@ -319,7 +323,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_follower_of_which_a_new_leader_knows_nothing_is_not_behind() {
+    fn lag_is_unknown_while_match_index_is_zero() {
         let lag = |matched| known_lag(LogIndex::new(7), LogIndex::new(matched));
         assert_eq!([lag(0), lag(5), lag(7)], [None, Some(2), Some(0)]);
     }

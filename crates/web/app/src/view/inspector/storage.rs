@@ -9,14 +9,14 @@ use types::{
 use yew::prelude::*;
 
 use crate::{
-    i18n::format::{clip, hex, hex_short, shown_in},
+    i18n::format::{clip, display_key, hex, hex_short},
     state::is_alive,
     view::{
         context::ViewContext,
         inspector::{
             fields::{Field, fields, heading},
             list::{column, list},
-            shown_peer, waiting,
+            render_placeholder, shown_peer,
         },
     },
 };
@@ -29,7 +29,9 @@ pub fn storage(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&StoreView>
         .rows
         .as_ref()
         .filter(|rows| rows.store == store.id);
-    let Some(rows) = rows else { return waiting() };
+    let Some(rows) = rows else {
+        return render_placeholder();
+    };
     let place = match &cx.state.disks {
         Some(DiskKind::Memory { .. }) => cx.t("disks-memory"),
         Some(DiskKind::Simulated) => cx.t("disks-simulated"),
@@ -60,19 +62,19 @@ pub fn storage(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&StoreView>
         <>
             { heading(cx.t("heading-disk"), place) }
             { fields(cx, false, top) }
-            { states(cx, rows) }
+            { render_states(cx, rows) }
             { heading(cx.t("heading-rows"), cx.t("rows-note")) }
-            { list(cx, "row-list", rows.rows.len(), head, |at| line(&rows.rows[at])) }
+            { list(cx, "row-list", rows.rows.len(), head, |at| render_row(&rows.rows[at])) }
         </>
     }
 }
 
 /// The raft, apply and region states of the region that is shown, field by field.
-fn states(cx: ViewContext<'_>, rows: &RowsView) -> Html {
+fn render_states(cx: ViewContext<'_>, rows: &RowsView) -> Html {
     let Some(shown) = cx.state.region().map(|region| region.id) else {
         return Html::default();
     };
-    let is_state = |seen: &&RowView| match seen.row.key {
+    let is_state = |view: &&RowView| match view.row.key {
         RowKey::RegionState { region }
         | RowKey::ApplyState { region }
         | RowKey::RaftState { region }
@@ -83,7 +85,7 @@ fn states(cx: ViewContext<'_>, rows: &RowsView) -> Html {
     let field = |table: &'static str, field: &RowField| {
         let name = field.name.rsplit_once("region.");
         let name = name.map_or(&*field.name, |(_, name)| name);
-        let value = text(field);
+        let value = format_value(field);
         html! {
             <div data-testid="state-field" data-table={table} data-field={field.name.to_string()}
                 data-value={value.clone()} title={value.clone()}>
@@ -91,13 +93,13 @@ fn states(cx: ViewContext<'_>, rows: &RowsView) -> Html {
             </div>
         }
     };
-    let state = |seen: &RowView| {
-        let table = seen.row.key.table().name();
+    let state = |view: &RowView| {
+        let table = view.row.key.table().name();
         html! {
             <>
                 <h4><code>{ table }</code></h4>
                 <dl class="kv states">
-                    { for seen.fields.iter().map(|one| field(table, one)) }
+                    { for view.fields.iter().map(|one| field(table, one)) }
                 </dl>
             </>
         }
@@ -110,11 +112,11 @@ fn states(cx: ViewContext<'_>, rows: &RowsView) -> Html {
     }
 }
 
-fn line(seen: &RowView) -> Html {
-    let RowView { row, key, fields } = seen;
+fn render_row(view: &RowView) -> Html {
+    let RowView { row, key, fields } = view;
     let table = row.key.table();
-    let meaning = meaning(row, fields);
-    let values = values(fields);
+    let meaning = describe_row(row, fields);
+    let values = format_fields(fields);
     let title = format!("{}\n{}\n{values}", table.name(), hex(key));
     html! {
         <div class="vl-row st-row" role="row" data-testid="row" data-table={table.name()}
@@ -130,7 +132,7 @@ fn line(seen: &RowView) -> Html {
 }
 
 /// The meaning of a row, in TiKV's terms.
-fn meaning(row: &Row, fields: &[RowField]) -> String {
+fn describe_row(row: &Row, fields: &[RowField]) -> String {
     match &row.key {
         RowKey::StoreIdent => "store ident".to_owned(),
         RowKey::LastCycle => "last cycle".to_owned(),
@@ -145,7 +147,7 @@ fn meaning(row: &Row, fields: &[RowField]) -> String {
         }
         RowKey::RegionState { region } => format!("{region} region state"),
         RowKey::Session { region, client } => format!("{region} session {client}"),
-        RowKey::Data { cf, key } => format!("data {}", shown_in(*cf, key)),
+        RowKey::Data { cf, key } => format!("data {}", display_key(*cf, key)),
         RowKey::Scheduler(key) => format!("scheduler {key:?}"),
         RowKey::Snapshot { region, part: 0 } => format!("{region} snapshot"),
         RowKey::Snapshot { region, part } => format!("{region} snapshot chunk {part}"),
@@ -171,20 +173,20 @@ fn last_index(fields: &[RowField]) -> Option<u64> {
         })
 }
 
-fn values(fields: &[RowField]) -> String {
-    let value = |field: &RowField| format!("{} {}", field.name, text(field));
+fn format_fields(fields: &[RowField]) -> String {
+    let value = |field: &RowField| format!("{} {}", field.name, format_value(field));
     // Leaves out the fields that the meaning contains already.
-    let said = |field: &&RowField| !matches!(field.name.as_ref(), "first_index" | "last_index");
+    let is_extra = |field: &&RowField| !matches!(field.name.as_ref(), "first_index" | "last_index");
     let run = fields.iter().any(|field| field.name == "first_index");
     fields
         .iter()
-        .filter(|field| !run || said(field))
+        .filter(|field| !run || is_extra(field))
         .map(value)
         .collect::<Vec<_>>()
         .join(" · ")
 }
 
-fn text(field: &RowField) -> String {
+fn format_value(field: &RowField) -> String {
     match &field.value {
         FieldValue::Number(number) => number.to_string(),
         FieldValue::Text(text) => text.clone(),

@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 use crate::{
     i18n::{
-        format::{grouped, seconds},
+        format::{group_digits, seconds},
         variants,
     },
     state::is_alive,
@@ -18,7 +18,7 @@ use crate::{
         icons::{icon, role_icon},
         injected_bugs,
         inspector::fields::{Field, fields, heading},
-        ruler::range,
+        ruler::format_key_range,
     },
 };
 
@@ -26,10 +26,10 @@ use crate::{
 pub fn store(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&StoreView>) -> Html {
     let life = cx.state.process_state(store.id);
     let life = life.unwrap_or_else(|| store.life.clone());
-    let life = Field::drawn(
+    let life = Field::with_html(
         "life",
         "field-life",
-        &variants::process_state(&life),
+        &variants::process_state_name(&life),
         html! { { cx.t(variants::process_state_key(&life)) } },
     );
     let mut list = vec![
@@ -37,7 +37,7 @@ pub fn store(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&StoreView>) 
         Field::plain("incarnation", "field-incarnation", &store.incarnation),
     ];
     if let Some(view) = view {
-        list.push(Field::drawn(
+        list.push(Field::with_html(
             "now",
             "field-now",
             &view.now,
@@ -47,7 +47,7 @@ pub fn store(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&StoreView>) 
         list.push(Field::plain("durable", "field-durable", &view.durable));
     }
     let tick = cx.state.settings().tick_ms;
-    list.push(Field::drawn(
+    list.push(Field::with_html(
         "tick",
         "field-tick",
         &tick,
@@ -58,9 +58,9 @@ pub fn store(cx: ViewContext<'_>, store: &StoreFrame, view: Option<&StoreView>) 
             { heading(cx.t("heading-store"), String::new()) }
             { fields(cx, false, list) }
             { heading(cx.t("heading-regions"), region_counts(cx, store)) }
-            if let Some(view) = view { { regions(cx, store, view) } }
-            { injected_bugs::choice(cx, store, "inspector-rules") }
-            { hashes(cx, store) }
+            if let Some(view) = view { { render_regions(cx, store, view) } }
+            { injected_bugs::bug_select(cx, store, "inspector-rules") }
+            { render_hashes(cx, store) }
         </>
     }
 }
@@ -82,7 +82,7 @@ fn region_counts(cx: ViewContext<'_>, store: &StoreFrame) -> String {
 }
 
 /// Every peer of the store. A click shows the peer's region.
-fn regions(cx: ViewContext<'_>, store: &StoreFrame, view: &StoreView) -> Html {
+fn render_regions(cx: ViewContext<'_>, store: &StoreFrame, view: &StoreView) -> Html {
     let row = |peer: &PeerView| {
         let id = peer.region.id;
         html! {
@@ -91,7 +91,7 @@ fn regions(cx: ViewContext<'_>, store: &StoreFrame, view: &StoreView) -> Html {
                     <button type="button" class={classes!("go", cx.state.region_class(id))}
                         onclick={cx.on(RegionMsg::Show(id))}>{ id.to_string() }</button>
                 </td>
-                <td><code>{ range(cx, &peer.region) }</code></td>
+                <td><code>{ format_key_range(cx, &peer.region) }</code></td>
                 <td>
                     <span class="st-role">
                         if is_alive(&store.life) { { role_icon(peer.role) } }
@@ -114,7 +114,7 @@ fn regions(cx: ViewContext<'_>, store: &StoreFrame, view: &StoreView) -> Html {
     }
 }
 
-fn hashes(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
+fn render_hashes(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let Some(hashes) = &cx.state.inspector.hashes else {
         return Html::default();
     };
@@ -137,11 +137,11 @@ fn hashes(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
         "field-run-hash",
         &format!("{:016x}", hashes.run),
     ));
-    list.push(Field::drawn(
+    list.push(Field::with_html(
         "event",
         "field-event",
         &hashes.event,
-        html! { { format!("{}.{}", hashes.event.segment, grouped(hashes.event.seq)) } },
+        html! { { format!("{}.{}", hashes.event.segment, group_digits(hashes.event.seq)) } },
     ));
     html! {
         <>

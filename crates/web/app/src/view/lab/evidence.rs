@@ -5,9 +5,9 @@ use types::{id::StoreId, raft::Term};
 use yew::prelude::*;
 
 use super::{
-    each, element,
+    render_each,
     run::{seek_button, step_class},
-    say, translated, with_texts,
+    text_element, translate, translated, with_texts,
 };
 use crate::{
     i18n::Arg,
@@ -21,30 +21,32 @@ pub(super) fn facts(cx: ViewContext<'_>, step: &Step) -> Html {
     let row = |fact: &Fact| {
         html! {
             <div class={fact.is_subject.then_some("is-subject")}>
-                { translated(cx, "dt", &fact.name) }<dd>{ spans(cx, &fact.spans) }</dd>
+                { translated(cx, "dt", &fact.name) }<dd>{ render_spans(cx, &fact.spans) }</dd>
             </div>
         }
     };
-    html! { <dl class="own-facts" data-testid="own-facts">{ each(&evidence.facts, &row) }</dl> }
+    html! {
+        <dl class="own-facts" data-testid="own-facts">{ render_each(&evidence.facts, &row) }</dl>
+    }
 }
 
-fn color(term: u64) -> &'static str {
+fn term_color(term: u64) -> &'static str {
     term_class(Term::try_from(term).unwrap_or_default())
 }
 
-fn spans(cx: ViewContext<'_>, spans: &[Span]) -> Html {
+fn render_spans(cx: ViewContext<'_>, spans: &[Span]) -> Html {
     let entries = |(indexes, term): &(String, u64)| {
         html! {
-            <span class={color(*term)}>
-                { indexes.clone() }{ element("b", format!("T{term}")) }
+            <span class={term_color(*term)}>
+                { indexes.clone() }{ text_element("b", format!("T{term}")) }
             </span>
         }
     };
-    each(spans, &|span| match span {
+    render_each(spans, &|span| match span {
         Span::Plain(text) => translated(cx, "span", text),
         Span::Strong(text) => translated(cx, "strong", text),
         Span::Role(old, new) => {
-            html! { <span>{ say(cx, old) + " → " }{ translated(cx, "b", new) }</span> }
+            html! { <span>{ translate(cx, old) + " → " }{ translated(cx, "b", new) }</span> }
         }
         Span::Field {
             name,
@@ -54,21 +56,21 @@ fn spans(cx: ViewContext<'_>, spans: &[Span]) -> Html {
         } => html! {
             <code class={is_persisted.then_some("own-saved")}>
                 { format!("{name} ") }
-                if let Some(old) = old { { old.clone() }{ element("span", " → ".to_owned()) } }
-                { element("b", value.clone()) }
+                if let Some(old) = old { { old.clone() }{ text_element("span", " → ".to_owned()) } }
+                { text_element("b", value.clone()) }
             </code>
         },
         Span::Entries(before, ranges) => html! {
             <span class="own-runs">
                 { before.as_ref().map(|before| translated(cx, "span", before)) }
-                { each(ranges, &entries) }
+                { render_each(ranges, &entries) }
             </span>
         },
     })
 }
 
 /// The run on the stage, and its steps that have evidence, each with its number.
-fn staged(cx: ViewContext<'_>) -> Option<(&Run, Vec<(usize, &Step)>)> {
+fn staged_run(cx: ViewContext<'_>) -> Option<(&Run, Vec<(usize, &Step)>)> {
     let run = cx.state.lab.run().filter(|run| run.now_us.is_some())?;
     let steps = (1..).zip(&run.card.steps);
     let steps = steps.filter(|(_, step)| step.evidence.is_some());
@@ -77,16 +79,16 @@ fn staged(cx: ViewContext<'_>) -> Option<(&Run, Vec<(usize, &Step)>)> {
 
 /// The steps from left to right, above the timeline.
 pub(super) fn close_ups(cx: ViewContext<'_>) -> Option<Html> {
-    let (run, steps) = staged(cx).filter(|(_, steps)| !steps.is_empty())?;
+    let (run, steps) = staged_run(cx).filter(|(_, steps)| !steps.is_empty())?;
     let close_up = |&(number, step): &(usize, &Step)| {
         let (server, evidence) = (step.server?, step.evidence.as_ref()?);
         let is_now = step.us == run.now_us;
         let head = html! {
             <>
-                { element("i", number.to_string()) }{ element("b", format!("S{server}")) }
+                { text_element("i", number.to_string()) }{ text_element("b", format!("S{server}")) }
                 if let Some((term, role)) = &evidence.role {
-                    <span>{ role.as_ref().map(|role| say(cx, role)) }</span>
-                    <span class={classes!("own-term", color(*term))}>
+                    <span>{ role.as_ref().map(|role| translate(cx, role)) }</span>
+                    <span class={classes!("own-term", term_color(*term))}>
                         { cx.tr("fact-term", [("term", Arg::Number(*term))]) }
                     </span>
                 }
@@ -102,7 +104,7 @@ pub(super) fn close_ups(cx: ViewContext<'_>) -> Option<Html> {
     Some(html! {
         <section aria-label={cx.t("facts-label")}>
             <ol class="own-close-ups">
-                { each(&steps, &|one| close_up(one).unwrap_or_default()) }
+                { render_each(&steps, &|one| close_up(one).unwrap_or_default()) }
             </ol>
         </section>
     })
@@ -113,7 +115,7 @@ pub(super) fn close_ups(cx: ViewContext<'_>) -> Option<Html> {
 #[must_use]
 pub fn store_notes(cx: ViewContext<'_>, store: StoreId) -> Option<Html> {
     let cx = with_texts(cx)?;
-    let (run, mut steps) = staged(cx)?;
+    let (run, mut steps) = staged_run(cx)?;
     let is_here = |server: u32| u64::from(server) == store.get();
     let is_at_step = steps.iter().any(|(_, step)| step.us == run.now_us);
     steps.retain(|(_, step)| is_at_step && step.server.is_some_and(is_here));
@@ -124,7 +126,7 @@ pub fn store_notes(cx: ViewContext<'_>, store: StoreId) -> Option<Html> {
         class.push("own-label");
         html! {
             <span {class}>
-                { element("i", number.to_string()) }
+                { text_element("i", number.to_string()) }
                 { label.map(|label| translated(cx, "span", label)) }
             </span>
         }
@@ -134,10 +136,10 @@ pub fn store_notes(cx: ViewContext<'_>, store: StoreId) -> Option<Html> {
             <span class="p-own">
                 if let Some((_, values)) = unsaved {
                     <span class="own-label" data-testid="own-saved">
-                        { cx.t("fact-saved") }{ spans(cx, values) }
+                        { cx.t("fact-saved") }{ render_spans(cx, values) }
                     </span>
                 }
-                { each(&steps, &note) }
+                { render_each(&steps, &note) }
             </span>
         }
     })

@@ -24,7 +24,7 @@ const SPEEDS: [u32; 3] = [10, 100, 1_000];
 /// How many entries of each log are shown.
 const LOG_COLUMNS: u64 = 9;
 /// The buttons for the selected server. A lab has only the first three.
-static ON_SERVER: [&commands::StoreCommand; 6] = [
+static SERVER_COMMANDS: [&commands::StoreCommand; 6] = [
     &commands::ISOLATE,
     &commands::CRASH,
     &commands::START,
@@ -61,7 +61,7 @@ pub fn route(cx: ViewContext<'_>) -> Html {
                     { logo() }<b class="brand">{ cx.t("brand-name") }</b>
                     <span class="heard">{ back }</span>
                 </button>
-                if watches { { transport(cx) } }
+                if watches { { render_playback_controls(cx) } }
                 <span class="spacer"></span>
                 { search::open_button(cx) }
                 { topbar::settings_button(cx) }
@@ -73,16 +73,16 @@ pub fn route(cx: ViewContext<'_>) -> Html {
                 // Only TinyKV has a key space.
                 if cx.state.scheduler().is_some() { { ruler::ruler(cx) } }
                 { stage::stage(cx) }
-                { hand(cx) }
+                { render_server_controls(cx) }
                 <div id="own-evidence">{ lab.and_then(close_ups) }</div>
-                { timeline(cx) }
+                { render_timeline(cx) }
             }
         </div>
     }
 }
 
 /// Controls for the user's servers.
-fn hand(cx: ViewContext<'_>) -> Html {
+fn render_server_controls(cx: ViewContext<'_>) -> Html {
     let Some(run) = cx
         .state
         .watched
@@ -93,7 +93,11 @@ fn hand(cx: ViewContext<'_>) -> Html {
     };
     let has_regions = cx.state.scheduler().is_some();
     let on_server = |store| {
-        let commands = &ON_SERVER[..if has_regions { ON_SERVER.len() } else { 3 }];
+        let commands = &SERVER_COMMANDS[..if has_regions {
+            SERVER_COMMANDS.len()
+        } else {
+            3
+        }];
         let button =
             |one: &&'static commands::StoreCommand| command_buttons::button(cx, one.on(store));
         html! { <div><b>{ store.to_string() }</b>{ for commands.iter().map(button) }</div> }
@@ -102,7 +106,7 @@ fn hand(cx: ViewContext<'_>) -> Html {
     html! {
         <section class="own-hand" data-testid="own-hand" aria-label={cx.t("own-hand-label")}>
             { for cx.state.selected.map(on_server) }
-            <form onsubmit={cx.sent(LabMsg::SendCommand)} autocomplete="off">
+            <form onsubmit={cx.on_submit(LabMsg::SendCommand)} autocomplete="off">
                 if has_regions {
                     { command_buttons::button(cx, commands::SPLIT.command()) }
                 } else {
@@ -110,21 +114,21 @@ fn hand(cx: ViewContext<'_>) -> Html {
                     <input type="text" id="own-command" class="in" data-testid="own-command"
                         spellcheck="false" maxlength="100"
                         value={run.command.clone()}
-                        oninput={cx.typed(LabMsg::TypeCommand)} />
+                        oninput={cx.on_input(LabMsg::TypeCommand)} />
                     <button type="submit" class="btn sm" data-testid="own-command-send">
                         { icon("play") }
                         <span>{ format!("Start({})", run.command) }</span>
                     </button>
                 }
-                { command_buttons::tool(cx, commands::PARTITION.command(), drawing) }
-                { command_buttons::tool(cx, commands::HEAL.command(), false) }
+                { command_buttons::tool_button(cx, commands::PARTITION.command(), drawing) }
+                { command_buttons::tool_button(cx, commands::HEAL.command(), false) }
             </form>
             if let Some(broken) = &cx.state.violation {
                 <p role="alert" data-testid="own-broken">
                     { icon("warn") }
                     { cx.tr("own-hand-broken", [
                         ("store", broken.store.to_string().into()),
-                        ("rule", cx.t(verdicts::invariant(broken.invariant)).into()),
+                        ("rule", cx.t(verdicts::invariant_key(broken.invariant)).into()),
                     ]) }
                 </p>
             }
@@ -133,18 +137,19 @@ fn hand(cx: ViewContext<'_>) -> Html {
 }
 
 /// The playback controls.
-fn transport(cx: ViewContext<'_>) -> Html {
-    let step = |id, sign, key, to| icon_button(cx, "ib", id, sign, cx.t(key), PastMsg::GoTo(to));
+fn render_playback_controls(cx: ViewContext<'_>) -> Html {
+    let step =
+        |id, icon_name, key, to| icon_button(cx, "ib", id, icon_name, cx.t(key), PastMsg::GoTo(to));
     html! {
         <>
             <div class="transport" role="group" aria-label={cx.t("transport-label")}>
                 { step("past-back", "earlier", "past-back", Goal::Back) }
-                { topbar::play(cx) }
+                { topbar::play_button(cx) }
                 { step("past-forward", "step", "past-forward", Goal::Forward) }
                 if cx.state.window.small {
                     { topbar::speed_button(cx) }
                 } else {
-                    { topbar::speeds(cx, &SPEEDS) }
+                    { topbar::speed_buttons(cx, &SPEEDS) }
                 }
             </div>
             { topbar::clock(cx) }
@@ -153,11 +158,11 @@ fn transport(cx: ViewContext<'_>) -> Html {
 }
 
 /// The timeline, with the logs beside it.
-fn timeline(cx: ViewContext<'_>) -> Html {
+fn render_timeline(cx: ViewContext<'_>) -> Html {
     let stores = cx.state.stores().len();
     html! {
         <section id="dock" class="dock" data-testid="dock" aria-label={cx.t("dock-label")}
-            style={format!("--lanes:{stores};--lane:{}px", px(log::lane(cx)))}>
+            style={format!("--lanes:{stores};--lane:{}px", px(log::row_height(cx)))}>
             <div class="dk-panel">
                 <div class="dk-head">
                     <b>{ cx.t("timeline-title") }</b>{ lanes::controls(cx) }
@@ -166,7 +171,7 @@ fn timeline(cx: ViewContext<'_>) -> Html {
             </div>
             if !cx.state.window.small {
                 <div class="dk-log">
-                    <div class="dk-head">{ log::head(cx, LOG_COLUMNS) }</div>
+                    <div class="dk-head">{ log::header(cx, LOG_COLUMNS) }</div>
                     { log::matrix(cx, LOG_COLUMNS) }
                 </div>
             }

@@ -21,13 +21,13 @@ pub use self::{
 use crate::{
     platform::browser,
     update::{LabMsg, Msg},
-    view::{button::labeled_button, context::ViewContext, finder::prose, icons::icon},
+    view::{button::labeled_button, context::ViewContext, finder::with_code_spans, icons::icon},
 };
 
 /// The context with the texts of this route, or `None` until they have loaded.
 fn with_texts(cx: ViewContext<'_>) -> Option<ViewContext<'_>> {
-    let words = cx.lab.words.as_ref()?;
-    Some(ViewContext { words, ..cx })
+    let locale = cx.lab.locale.as_ref()?;
+    Some(ViewContext { locale, ..cx })
 }
 
 fn page(cx: ViewContext<'_>) -> Html {
@@ -45,33 +45,38 @@ fn page(cx: ViewContext<'_>) -> Html {
     }
 }
 
-fn say(cx: ViewContext<'_>, text: &Text) -> String {
-    cx.words.show(text)
+fn translate(cx: ViewContext<'_>, text: &Text) -> String {
+    cx.locale.format_arg(text)
 }
 
 /// An element that contains only text.
-fn element(tag: &'static str, text: String) -> Html {
+fn text_element(tag: &'static str, text: String) -> Html {
     html! { <@{tag}>{ text }</@> }
 }
 
 fn translated(cx: ViewContext<'_>, tag: &'static str, text: &Text) -> Html {
-    element(tag, say(cx, text))
+    text_element(tag, translate(cx, text))
 }
 
 /// A paragraph with `code` spans, or nothing without a text.
 fn paragraph(cx: ViewContext<'_>, class: &'static str, text: Option<&Text>) -> Html {
-    let text = text.map(|text| say(cx, text)).unwrap_or_default();
-    html! { if !text.is_empty() { <p {class}>{ prose(&text) }</p> } }
+    let text = text.map(|text| translate(cx, text)).unwrap_or_default();
+    html! { if !text.is_empty() { <p {class}>{ with_code_spans(&text) }</p> } }
 }
 
 /// Draws each item. Unlike an iterator chain, this is compiled only once per item type.
-fn each<T>(items: &[T], draw: &dyn Fn(&T) -> Html) -> Html {
+fn render_each<T>(items: &[T], draw: &dyn Fn(&T) -> Html) -> Html {
     items.iter().map(draw).collect()
 }
 
 fn command_button(cx: ViewContext<'_>, class: &'static str, button: &Button) -> Html {
     let names = (class, button.id.to_string().into(), &*button.icon);
-    labeled_button(cx, names, say(cx, &button.label), button.command.into())
+    labeled_button(
+        cx,
+        names,
+        translate(cx, &button.label),
+        button.command.into(),
+    )
 }
 
 fn file_button(cx: ViewContext<'_>, key: &str) -> Html {
@@ -98,28 +103,30 @@ fn file_status(cx: ViewContext<'_>) -> Html {
     match &cx.state.lab.view.file {
         None => Html::default(),
         Some(FileStatus::Opening(name)) => {
-            let words = cx.tr("start-opening", [("file", name.clone().into())]);
-            busy(Some("own-opening"), words)
+            let text = cx.tr("start-opening", [("file", name.clone().into())]);
+            busy_indicator(Some("own-opening"), text)
         }
         Some(FileStatus::Failed(title, advice)) => html! {
             <p class="own-refused" role="alert" data-testid="own-refused">
                 { icon("warn") }
-                <span>{ translated(cx, "b", title) }{ prose(&say(cx, advice)) }</span>
+                <span>
+                    { translated(cx, "b", title) }{ with_code_spans(&translate(cx, advice)) }
+                </span>
             </p>
         },
     }
 }
 
-fn busy(class: Option<&'static str>, words: String) -> Html {
-    html! { <p {class} role="status">{ words }<progress aria-hidden="true"></progress></p> }
+fn busy_indicator(class: Option<&'static str>, text: String) -> Html {
+    html! { <p {class} role="status">{ text }<progress aria-hidden="true"></progress></p> }
 }
 
 fn remark(cx: ViewContext<'_>, class: Option<&'static str>, remark: Option<&Remark>) -> Html {
     let Some(Remark { text, output }) = remark else {
         return Html::default();
     };
-    let text = text.as_ref().map(|text| say(cx, text) + " ");
-    html! { <p {class}>{ text }{ output.clone().map(|output| element("code", output)) }</p> }
+    let text = text.as_ref().map(|text| translate(cx, text) + " ");
+    html! { <p {class}>{ text }{ output.clone().map(|output| text_element("code", output)) }</p> }
 }
 
 fn quote(cx: ViewContext<'_>, quote: &Quote) -> Html {
@@ -129,16 +136,16 @@ fn quote(cx: ViewContext<'_>, quote: &Quote) -> Html {
     html! {
         <>
             <p class="own-where">
-                { quote.location.clone().map(|location| element("b", location)) }
-                { format!(" {}", say(cx, &quote.label)) }
+                { quote.location.clone().map(|location| text_element("b", location)) }
+                { format!(" {}", translate(cx, &quote.label)) }
             </p>
             if !quote.lines.is_empty() {
-                <pre class="own-source">{ each(&quote.lines, &line) }</pre>
+                <pre class="own-source">{ render_each(&quote.lines, &line) }</pre>
             }
         </>
     }
 }
 
 fn source_line(line: &SourceLine) -> Html {
-    html! { <>{ element("i", line.number.to_string()) }{ line.text.clone() }</> }
+    html! { <>{ text_element("i", line.number.to_string()) }{ line.text.clone() }</> }
 }

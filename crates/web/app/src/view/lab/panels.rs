@@ -7,8 +7,8 @@ use lab_protocol::{
 use yew::prelude::*;
 
 use super::{
-    busy, command_button, each, element, file_button, paragraph, quote, run::seek_button,
-    source_line, stores, translated,
+    busy_indicator, command_button, file_button, paragraph, quote, render_each, run::seek_button,
+    source_line, stores, text_element, translated,
 };
 use crate::{
     i18n::format::{clip, seconds},
@@ -16,13 +16,13 @@ use crate::{
     view::{
         button::{button, icon_button},
         context::ViewContext,
-        finder::prose,
+        finder::with_code_spans,
         icons::icon,
     },
 };
 
 /// Characters shown of the command of a log entry.
-const COMMAND_MAX: usize = 7;
+const MAX_COMMAND_CHARS: usize = 7;
 /// Each question with its name in tests and its locale key.
 const TOPICS: [(Topic, &str, &str); 3] = [
     (Topic::Role, "role", "ask-role"),
@@ -33,15 +33,15 @@ const TOPICS: [(Topic, &str, &str); 3] = [
 /// The key keeps the focus and the scroll position of a panel when others appear.
 pub(super) fn panel(cx: ViewContext<'_>, panel: &Panel, now_us: Option<u64>) -> Html {
     let (key, content) = match panel {
-        Panel::Answer(one) => ("answer", answer(cx, one)),
+        Panel::Answer(one) => ("answer", render_answer(cx, one)),
         Panel::Client(client) => ("client", stores::client(cx, client)),
         Panel::Disk(disk) => ("disk", stores::disk(cx, disk)),
-        Panel::Fields(one) => ("fields", fields(cx, one, now_us)),
-        Panel::Listing(one) => ("listing", listing(cx, one)),
-        Panel::Faults(steps) => ("faults", faults(cx, steps)),
-        Panel::Output(one) => ("output", output(cx, one)),
-        Panel::Reload => ("reload", reload(cx)),
-        Panel::Save => ("save", save(cx)),
+        Panel::Fields(one) => ("fields", render_fields(cx, one, now_us)),
+        Panel::Listing(one) => ("listing", render_listing(cx, one)),
+        Panel::Faults(steps) => ("faults", render_faults(cx, steps)),
+        Panel::Output(one) => ("output", render_output(cx, one)),
+        Panel::Reload => ("reload", render_reload_prompt(cx)),
+        Panel::Save => ("save", render_save_panel(cx)),
     };
     html! { <key={key}>{ content }</> }
 }
@@ -57,34 +57,34 @@ pub(super) fn questions(cx: ViewContext<'_>, server: u32) -> Html {
     let title = cx.tr("ask-title", [("server", format!("S{server}").into())]);
     html! {
         <div class="own-ask" role="group" aria-label={title.clone()}>
-            { element("b", title) }{ each(&TOPICS, &question) }
+            { text_element("b", title) }{ render_each(&TOPICS, &question) }
         </div>
     }
 }
 
-fn answer(cx: ViewContext<'_>, answer: &Answer) -> Html {
+fn render_answer(cx: ViewContext<'_>, answer: &Answer) -> Html {
     let close = cx.t("ask-close");
     html! {
         <section class="own-answer" data-testid="own-answer-why" tabindex="-1">
             <header>
-                { element("p", cx.tr("ask-at", [("time", seconds(answer.us).into())])) }
+                { text_element("p", cx.tr("ask-at", [("time", seconds(answer.us).into())])) }
                 { translated(cx, "h2", &answer.summary) }
                 { icon_button(cx, "ib sm", "own-why-close", "x", close, Command::Why(None)) }
             </header>
-            { events(cx, Some("own-reason"), &answer.reasons) }
+            { render_events(cx, Some("own-reason"), &answer.reasons) }
         </section>
     }
 }
 
-fn faults(cx: ViewContext<'_>, faults: &[Step]) -> Html {
+fn render_faults(cx: ViewContext<'_>, faults: &[Step]) -> Html {
     html! {
         <section class="own-answer own-faults" data-testid="own-faults">
-            { element("h2", cx.t("faults-title")) }{ events(cx, None, faults) }
+            { text_element("h2", cx.t("faults-title")) }{ render_events(cx, None, faults) }
         </section>
     }
 }
 
-fn events(cx: ViewContext<'_>, id: Option<&'static str>, steps: &[Step]) -> Html {
+fn render_events(cx: ViewContext<'_>, id: Option<&'static str>, steps: &[Step]) -> Html {
     let event = |step: &Step| {
         html! {
             <li class={step.is_selected.then_some("is-now")}>
@@ -95,30 +95,31 @@ fn events(cx: ViewContext<'_>, id: Option<&'static str>, steps: &[Step]) -> Html
                         <summary data-testid="own-evidence">
                             { cx.tr("ask-evidence", [("count", step.lines.len().into())]) }
                         </summary>
-                        { element("pre", step.lines.join("\n")) }
+                        { text_element("pre", step.lines.join("\n")) }
                     </details>
                 }
             </li>
         }
     };
-    html! { <ol>{ each(steps, &event) }</ol> }
+    html! { <ol>{ render_each(steps, &event) }</ol> }
 }
 
-fn fields(cx: ViewContext<'_>, fields: &Fields, now_us: Option<u64>) -> Html {
+fn render_fields(cx: ViewContext<'_>, fields: &Fields, now_us: Option<u64>) -> Html {
     let row = |field: &Field| {
         html! {
             <tr class={(Some(field.since_us) == now_us).then_some("is-now")}>
                 <th scope="row">{ field.name.clone() }</th>
-                <td>{ element("b", field.value.clone()) }</td>
-                { element("td", field.location.clone().unwrap_or_default()) }
-                <td>{ element("time", seconds(field.since_us)) }</td>
+                <td>{ text_element("b", field.value.clone()) }</td>
+                { text_element("td", field.location.clone().unwrap_or_default()) }
+                <td>{ text_element("time", seconds(field.since_us)) }</td>
             </tr>
         }
     };
     let entry = |(position, command): &(String, String)| {
         html! {
             <li title={command.clone()}>
-                { element("small", position.clone()) }{ element("b", clip(command, COMMAND_MAX)) }
+                { text_element("small", position.clone()) }
+                { text_element("b", clip(command, MAX_COMMAND_CHARS)) }
             </li>
         }
     };
@@ -126,23 +127,25 @@ fn fields(cx: ViewContext<'_>, fields: &Fields, now_us: Option<u64>) -> Html {
     let server = fields.server;
     html! {
         <section class="own-fields" data-testid="own-fields" data-server={server.to_string()}>
-            { element("h2", cx.tr("fields-title", [("server", format!("S{server}").into())])) }
+            { text_element("h2", cx.tr("fields-title", [("server", format!("S{server}").into())])) }
             <table>
                 <thead class="heard">
-                    <tr>{ each(&columns, &|key| element("th", cx.t(key))) }</tr>
+                    <tr>{ render_each(&columns, &|key| text_element("th", cx.t(key))) }</tr>
                 </thead>
-                <tbody>{ each(&fields.fields, &row) }</tbody>
+                <tbody>{ render_each(&fields.fields, &row) }</tbody>
             </table>
             if !fields.entries.is_empty() {
                 <ol class="own-entries" data-testid="own-entries"
-                    aria-label={cx.t("fields-entries")}>{ each(&fields.entries, &entry) }</ol>
+                    aria-label={cx.t("fields-entries")}>
+                    { render_each(&fields.entries, &entry) }
+                </ol>
             }
         </section>
     }
 }
 
 /// The code of the lesson, in which each line is a button.
-fn listing(cx: ViewContext<'_>, listing: &Listing) -> Html {
+fn render_listing(cx: ViewContext<'_>, listing: &Listing) -> Html {
     let line = |line: &SourceLine| {
         let chosen = listing.guess.as_ref().filter(|_| line.is_marked);
         html! {
@@ -150,19 +153,24 @@ fn listing(cx: ViewContext<'_>, listing: &Listing) -> Html {
                 <button type="button" class={chosen.map(|_| "on")} data-testid="own-line"
                     data-line={line.number.to_string()}
                     onclick={cx.on(Command::Guess(line.number))}>{ source_line(line) }</button>
-                { chosen.map(|one| guess(cx, one)) }
+                { chosen.map(|one| render_guess(cx, one)) }
             </>
         }
     };
-    let function = |lines: &Vec<_>| html! { <div class="own-source">{ each(lines, &line) }</div> };
+    let function = |lines: &Vec<_>| {
+        html! {
+            <div class="own-source">{ render_each(lines, &line) }</div>
+        }
+    };
     html! {
         <section class="own-find">
-            { element("h2", cx.t("find-choose")) }{ each(&listing.functions, &function) }
+            { text_element("h2", cx.t("find-choose")) }
+            { render_each(&listing.functions, &function) }
         </section>
     }
 }
 
-fn guess(cx: ViewContext<'_>, guess: &Guess) -> Html {
+fn render_guess(cx: ViewContext<'_>, guess: &Guess) -> Html {
     let status = &guess.status;
     let size = match guess.correction {
         Some(_) => "btn",
@@ -173,13 +181,13 @@ fn guess(cx: ViewContext<'_>, guess: &Guess) -> Html {
             data-guess={status.state.to_string()}>
             <p>{ icon(&status.icon) }{ translated(cx, "b", &status.name) }</p>
             { paragraph(cx, "", Some(&status.summary)) }
-            { guess.correction.clone().map(|code| element("pre", code)) }
+            { guess.correction.clone().map(|code| text_element("pre", code)) }
             { guess.button.as_ref().map(|one| command_button(cx, size, one)) }
         </div>
     }
 }
 
-fn output(cx: ViewContext<'_>, output: &Output) -> Html {
+fn render_output(cx: ViewContext<'_>, output: &Output) -> Html {
     let title = match output.us {
         Some(us) => cx.tr("output-at", [("time", seconds(us).into())]),
         None => cx.t("output-title"),
@@ -190,13 +198,15 @@ fn output(cx: ViewContext<'_>, output: &Output) -> Html {
             now => (now == Some(*us)).then_some("is-now"),
         };
         html! {
-            <li {class}>{ element("time", seconds(*us)) }{ element("span", text.clone()) }</li>
+            <li {class}>
+                { text_element("time", seconds(*us)) }{ text_element("span", text.clone()) }
+            </li>
         }
     };
     let content = match output.lines.as_deref() {
-        None => busy(None, cx.t("run-again")),
-        Some([]) => element("p", cx.t("output-none")),
-        Some(lines) => html! { <ol>{ each(lines, &line) }</ol> },
+        None => busy_indicator(None, cx.t("run-again")),
+        Some([]) => text_element("p", cx.t("output-none")),
+        Some(lines) => html! { <ol>{ render_each(lines, &line) }</ol> },
     };
     html! {
         <section class="own-output" data-testid="own-output">
@@ -205,16 +215,16 @@ fn output(cx: ViewContext<'_>, output: &Output) -> Html {
     }
 }
 
-fn reload(cx: ViewContext<'_>) -> Html {
+fn render_reload_prompt(cx: ViewContext<'_>) -> Html {
     html! {
         <p class="own-fixed">
-            { element("b", cx.t("fixed")) }{ " " }{ prose(&cx.t("fixed-more")) }
+            { text_element("b", cx.t("fixed")) }{ " " }{ with_code_spans(&cx.t("fixed-more")) }
             { file_button(cx, "load") }
         </p>
     }
 }
 
-fn save(cx: ViewContext<'_>) -> Html {
+fn render_save_panel(cx: ViewContext<'_>) -> Html {
     let with_output = cx.state.lab.saves_output;
     html! {
         <section class="own-fixed own-save">
@@ -224,7 +234,7 @@ fn save(cx: ViewContext<'_>) -> Html {
                     onclick={cx.on(LabMsg::SaveOutput(!with_output))} />
                 { cx.t("save-output") }
             </label>
-            { element("p", cx.t("save-more")) }
+            { text_element("p", cx.t("save-more")) }
         </section>
     }
 }

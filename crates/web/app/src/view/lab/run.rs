@@ -7,8 +7,8 @@ use lab_protocol::{
 use yew::prelude::*;
 
 use super::{
-    command_button, each, element, evidence, file_status, panels, paragraph, quote, remark, say,
-    translated,
+    command_button, evidence, file_status, panels, paragraph, quote, remark, render_each,
+    text_element, translate, translated,
 };
 use crate::{
     i18n::format::seconds,
@@ -28,27 +28,29 @@ pub(super) fn run(cx: ViewContext<'_>, run: &Run) -> Html {
         <>
             <nav class="own-back">
                 { button(cx, "btn", "own-back", "chevron", back, Command::Back) }
-                { each(&run.search, &|text| translated(cx, "span", text)) }
+                { render_each(&run.search, &|text| translated(cx, "span", text)) }
             </nav>
             { file_status(cx) }
             <div class="own-run">
                 <section class="own-card" aria-label={label} data-testid={id}>
-                    { card(cx, &run.card) }
+                    { render_card(cx, &run.card) }
                 </section>
-                <div>{ each(&run.panels, &|panel| panels::panel(cx, panel, run.now_us)) }</div>
-                { run.asked_server.map(|server| panels::questions(cx, server)) }
+                <div>
+                    { render_each(&run.panels, &|panel| panels::panel(cx, panel, run.now_us)) }
+                </div>
+                { run.why_server.map(|server| panels::questions(cx, server)) }
             </div>
         </>
     }
 }
 
-fn card(cx: ViewContext<'_>, card: &Card) -> Html {
-    let note = |text: &_| html! { <p class="own-note">{ icon("info") }{ say(cx, text) }</p> };
+fn render_card(cx: ViewContext<'_>, card: &Card) -> Html {
+    let note = |text: &_| html! { <p class="own-note">{ icon("info") }{ translate(cx, text) }</p> };
     html! {
         <>
             <header class={card.tone.as_ref().map(ToString::to_string)}>
                 { card.label.as_ref().map(|label| translated(cx, "p", label)) }
-                <h1 tabindex="-1">{ say(cx, &card.title) }</h1>
+                <h1 tabindex="-1">{ translate(cx, &card.title) }</h1>
                 { remark(cx, None, card.ending.as_ref()) }
             </header>
             if card.can_play || !card.buttons.is_empty() {
@@ -56,7 +58,7 @@ fn card(cx: ViewContext<'_>, card: &Card) -> Html {
                     if card.can_play {
                         { button(cx, "btn primary", "own-play", "play", "bug-watch", LabMsg::Play) }
                     }
-                    { each(&card.buttons, &|one| command_button(cx, "btn", one)) }
+                    { render_each(&card.buttons, &|one| command_button(cx, "btn", one)) }
                 </p>
             }
             if card.is_taken_over {
@@ -65,26 +67,25 @@ fn card(cx: ViewContext<'_>, card: &Card) -> Html {
                 </p>
             }
             { paragraph(cx, "own-advice", card.advice.as_ref()) }
-            { steps(cx, &card.steps) }
-            { each(&card.notes, &note) }
+            { render_steps(cx, &card.steps) }
+            { render_each(&card.notes, &note) }
         </>
     }
 }
 
-fn steps(cx: ViewContext<'_>, steps: &[Step]) -> Html {
+fn render_steps(cx: ViewContext<'_>, steps: &[Step]) -> Html {
     let step = |(number, step): (usize, &Step)| {
         let head = html! {
-            <>{ element("i", number.to_string()) }{ translated(cx, "b", &step.title) }</>
+            <>{ text_element("i", number.to_string()) }{ translated(cx, "b", &step.title) }</>
         };
         let names = (Some("own-moment"), Some("own-moment"));
-        let line =
-            |line: &String| html! { <p class="own-said">{ element("code", line.clone()) }</p> };
+        let line = |line: &String| html! { <p class="own-said">{ text_element("code", line.clone()) }</p> };
         html! {
             <li class={step_class(step, step.is_selected.then_some("is-selected"))}>
                 { seek_button(cx, names, step, step.is_selected, head) }
                 { evidence::facts(cx, step) }
                 { step.quote.as_ref().map(|one| quote(cx, one)) }
-                { each(&step.lines, &line) }
+                { render_each(&step.lines, &line) }
             </li>
         }
     };
@@ -112,7 +113,7 @@ pub(super) fn seek_button(
         <button type="button" {class} data-testid={id} aria-current={is_current.then_some("true")}
             title={cx.tr("moment-label", [("time", seconds(us).into())])}
             onclick={cx.on(LabMsg::Seek(us, step.server))}>
-            { content }{ element("time", seconds(us)) }
+            { content }{ text_element("time", seconds(us)) }
         </button>
     }
 }

@@ -6,22 +6,22 @@ use lab_protocol::{
 };
 use yew::prelude::*;
 
-use super::{each, element, file_button, file_status, quote};
+use super::{file_button, file_status, quote, render_each, text_element};
 use crate::{
     platform::browser,
     state::lab::BUILD_COMMAND,
     update::LabMsg,
-    view::{button::button, context::ViewContext, finder::prose, icons::icon},
+    view::{button::button, context::ViewContext, finder::with_code_spans, icons::icon},
 };
 
 /// What the command may print, on Windows and elsewhere, and the locale key of the answer.
-const ERRORS: [(&str, &str, &str); 4] = [
+const BUILD_ERRORS: [(&str, &str, &str); 4] = [
     (
         "'go' is not recognized",
         "go: command not found",
         "help-no-go",
     ),
-    (OLD_GO, OLD_GO, "help-old-go"),
+    (OLD_GO_ERROR, OLD_GO_ERROR, "help-old-go"),
     (
         r"raft\raft.go:214:5: undefined: rf.resetTimer",
         "raft/raft.go:214:5: undefined: rf.resetTimer",
@@ -29,25 +29,25 @@ const ERRORS: [(&str, &str, &str); 4] = [
     ),
     (r".\src has no Raft", "./src has no Raft", "help-folder"),
 ];
-const OLD_GO: &str = "raftkit needs Go 1.24 or newer, and this is go1.21.6";
-const GO: &str = "go.dev/dl";
+const OLD_GO_ERROR: &str = "raftkit needs Go 1.24 or newer, and this is go1.21.6";
+const GO_DOWNLOAD_URL: &str = "go.dev/dl";
 
 pub(super) fn start(cx: ViewContext<'_>) -> Html {
     html! {
         <>
             <header>
                 <h1 tabindex="-1">{ cx.t("start-title") }</h1>
-                { element("p", cx.t("start-intro")) }
+                { text_element("p", cx.t("start-intro")) }
             </header>
             <div class="own-start">
-                <div>{ steps(cx) }{ errors(cx) }</div>
-                { example(cx) }
+                <div>{ render_steps(cx) }{ render_errors(cx) }</div>
+                { render_example(cx) }
             </div>
         </>
     }
 }
 
-fn steps(cx: ViewContext<'_>) -> Html {
+fn render_steps(cx: ViewContext<'_>) -> Html {
     let copy = if cx.state.lab.has_copied {
         "start-copied"
     } else {
@@ -58,7 +58,7 @@ fn steps(cx: ViewContext<'_>) -> Html {
         html! {
             <li>
                 <i aria-hidden="true">{ number }</i>
-                <div><h2>{ prose(&cx.t(title)) }</h2>{ content }</div>
+                <div><h2>{ with_code_spans(&cx.t(title)) }</h2>{ content }</div>
             </li>
         }
     };
@@ -70,11 +70,11 @@ fn steps(cx: ViewContext<'_>) -> Html {
     let run = html! {
         <>
             <div class="own-command">
-                { element("code", BUILD_COMMAND.to_owned()) }
+                { text_element("code", BUILD_COMMAND.to_owned()) }
                 { button(cx, "btn sm", "own-copy", "double", copy, LabMsg::CopyCommand) }
             </div>
-            <p>{ prose(&cx.t("start-run-more")) }</p>
-            <p>{ prose(&cx.t("start-run-tinykv")) }</p>
+            <p>{ with_code_spans(&cx.t("start-run-more")) }</p>
+            <p>{ with_code_spans(&cx.t("start-run-tinykv")) }</p>
         </>
     };
     let bring = html! {
@@ -82,9 +82,9 @@ fn steps(cx: ViewContext<'_>) -> Html {
             <div class={classes!("own-drop", is_bad)}>
                 { file_status(cx) }
                 { file_button(cx, "start-choose") }
-                { element("span", cx.t("start-drop")) }
+                { text_element("span", cx.t("start-drop")) }
             </div>
-            { element("p", cx.t("start-private")) }
+            { text_element("p", cx.t("start-private")) }
         </>
     };
     html! {
@@ -96,7 +96,7 @@ fn steps(cx: ViewContext<'_>) -> Html {
     }
 }
 
-fn errors(cx: ViewContext<'_>) -> Html {
+fn render_errors(cx: ViewContext<'_>) -> Html {
     let system = browser::window().navigator().platform();
     let is_windows = system.is_ok_and(|name| name.starts_with("Win"));
     let error = |&(on_windows, elsewhere, key): &(&'static str, &'static str, &str)| {
@@ -105,10 +105,14 @@ fn errors(cx: ViewContext<'_>) -> Html {
             <div>
                 <dt><code>{ text }</code></dt>
                 <dd>
-                    { element("b", cx.t(key)) }{ " " }{ prose(&cx.t(&format!("{key}-more"))) }
+                    { text_element("b", cx.t(key)) }{ " " }
+                    { with_code_spans(&cx.t(&format!("{key}-more"))) }
                     if key == "help-no-go" {
                         { " " }
-                        <a href={format!("https://{GO}/")} target="_blank" rel="noopener">{ GO }</a>
+                        <a href={format!("https://{GO_DOWNLOAD_URL}/")} target="_blank"
+                            rel="noopener">
+                            { GO_DOWNLOAD_URL }
+                        </a>
                     }
                 </dd>
             </div>
@@ -117,12 +121,12 @@ fn errors(cx: ViewContext<'_>) -> Html {
     html! {
         <details class="own-help" data-testid="own-help">
             <summary>{ icon("chevron") }{ cx.t("help-title") }</summary>
-            <dl>{ each(&ERRORS, &error) }</dl>
+            <dl>{ render_each(&BUILD_ERRORS, &error) }</dl>
         </details>
     }
 }
 
-fn example(cx: ViewContext<'_>) -> Html {
+fn render_example(cx: ViewContext<'_>) -> Html {
     let moment = |(nth, moment): (usize, ExampleStep)| {
         // The vote must not be cleared here.
         let is_marked = moment.line != EXAMPLE[0].line;
@@ -139,7 +143,7 @@ fn example(cx: ViewContext<'_>) -> Html {
         html! {
             <li class={(!is_marked).then_some("is-proof")}>
                 <p class="own-moment">
-                    <i>{ nth + 1 }</i>{ element("b", cx.t(moment.title)) }
+                    <i>{ nth + 1 }</i>{ text_element("b", cx.t(moment.title)) }
                     <time>{ moment.at }</time>
                 </p>
                 { quote(cx, &code) }
@@ -148,10 +152,10 @@ fn example(cx: ViewContext<'_>) -> Html {
     };
     html! {
         <aside class="own-example" aria-label={cx.t("example-label")}>
-            { element("p", cx.t("example-label")) }
-            { element("h2", cx.t("example-title")) }
+            { text_element("p", cx.t("example-label")) }
+            { text_element("h2", cx.t("example-title")) }
             <ol class="own-moments">{ for EXAMPLE.into_iter().enumerate().map(moment) }</ol>
-            { element("p", cx.t("run-passes")) }
+            { text_element("p", cx.t("run-passes")) }
             { button(cx, "btn", "own-example", "play", "bug-watch", Command::Example) }{ " " }
             { button(cx, "btn", "own-lesson-open", "lesson", "find-label", Command::Lesson) }
         </aside>

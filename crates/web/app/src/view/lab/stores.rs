@@ -8,11 +8,11 @@ use types::{action::Action, scheduler::OperatorRequest};
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::{each, element, say, translated};
+use super::{render_each, text_element, translate, translated};
 use crate::{
     i18n::{
         Arg,
-        format::{clip, hex, hex_short, shown},
+        format::{clip, display_bytes, hex, hex_short},
         variants::command_text,
     },
     state::lab::Verb,
@@ -20,7 +20,7 @@ use crate::{
     view::{
         button::button,
         context::ViewContext,
-        inspector::list::{ROW, window},
+        inspector::list::{ROW_HEIGHT, visible_range},
         select::Select,
     },
 };
@@ -30,37 +30,37 @@ pub(super) fn client(cx: ViewContext<'_>, client: &Client) -> Html {
         <section class="own-client" data-testid="own-client">
             if let Some(line) = &client.panic {
                 <p class="cl-error" role="alert" data-testid="own-ended">
-                    { cx.t("stores-ended") + " " }{ element("code", line.clone()) }
+                    { cx.t("stores-ended") + " " }{ text_element("code", line.clone()) }
                 </p>
             }
-            { element("h2", cx.t("stores-client")) }
-            { form(cx, client) }
+            { text_element("h2", cx.t("stores-client")) }
+            { render_form(cx, client) }
             if !client.operations.is_empty() {
                 <ul class="ops" tabindex="0" aria-label={cx.t("stores-operations")}>
-                    { each(&client.operations, &|one| operation(cx, one)) }
+                    { render_each(&client.operations, &|one| render_operation(cx, one)) }
                 </ul>
             }
         </section>
     }
 }
 
-fn form(cx: ViewContext<'_>, client: &Client) -> Html {
+fn render_form(cx: ViewContext<'_>, client: &Client) -> Html {
     let form = &cx.state.lab.form;
     let input = |id: &'static str, key: &str, text: &str, msg: fn(String) -> LabMsg| {
         html! {
             <input type="text" class="in" data-testid={id} placeholder={cx.t(key)}
                 aria-label={cx.t(key)} value={text.to_owned()} spellcheck="false"
-                autocapitalize="off" maxlength={client.input_max.to_string()}
-                oninput={cx.typed(msg)} />
+                autocapitalize="off" maxlength={client.max_input_len.to_string()}
+                oninput={cx.on_input(msg)} />
         }
     };
     let submit = |id, key, verb| button(cx, "btn", id, "", key, LabMsg::Submit(verb));
     let option = |store: &u32| {
-        let words = cx.tr("stores-via-store", [("store", format!("S{store}").into())]);
-        html! { <option value={store.to_string()}>{ words }</option> }
+        let label = cx.tr("stores-via-store", [("store", format!("S{store}").into())]);
+        html! { <option value={store.to_string()}>{ label }</option> }
     };
     html! {
-        <form autocomplete="off" onsubmit={cx.sent(LabMsg::Submit(Verb::Put))}>
+        <form autocomplete="off" onsubmit={cx.on_submit(LabMsg::Submit(Verb::Put))}>
             <div class="cl-row">
                 { input("own-key", "stores-key", &form.key, LabMsg::Key) }
                 { input("own-value", "stores-value", &form.value, LabMsg::Value) }
@@ -73,26 +73,27 @@ fn form(cx: ViewContext<'_>, client: &Client) -> Html {
                 { submit("own-delete", "stores-delete", Verb::Delete) }
                 { submit("own-scan", "stores-scan", Verb::Scan) }
                 <Select id="own-via" class="in via" label={cx.t("stores-via")}
-                    value={form.via.clone()} onchange={cx.chosen(LabMsg::Via)}>
+                    value={form.via.clone()} onchange={cx.on_change(LabMsg::Via)}>
                     <option value="">{ cx.t("stores-via-leader") }</option>
-                    { each(&client.stores, &option) }
+                    { render_each(&client.stores, &option) }
                 </Select>
             </div>
         </form>
     }
 }
 
-fn operation(cx: ViewContext<'_>, operation: &Operation) -> Html {
+fn render_operation(cx: ViewContext<'_>, operation: &Operation) -> Html {
     let request = action_text(&operation.action);
     html! {
         <li class={format!("op is-{}", operation.state)} data-testid="own-operation"
             data-state={operation.state.to_string()}>
             <i class="op-dot" aria-hidden="true"></i>
             <code title={request.clone()}>{ clip(&request, 64) }</code>
-            <span class="op-state">{ say(cx, &operation.state_label) }</span>
+            <span class="op-state">{ translate(cx, &operation.state_label) }</span>
             if let Some(result) = &operation.result {
                 <span class={classes!("op-result", operation.has_value.then_some("is-value"))}
-                    data-testid="own-answer" title={say(cx, result)}>{ say(cx, result) }</span>
+                    data-testid="own-answer"
+                    title={translate(cx, result)}>{ translate(cx, result) }</span>
             }
             { translated(cx, "small", &operation.details) }
         </li>
@@ -111,7 +112,7 @@ fn action_text(action: &Action) -> String {
             }
             OperatorRequest::TransferLeader { region, to } => format!("transfer {region} → {to}"),
             OperatorRequest::Split { region, key } => {
-                let key = key.as_deref().map(shown).unwrap_or_default();
+                let key = key.as_deref().map(display_bytes).unwrap_or_default();
                 format!("split {region} {key}")
             }
             _ => String::new(),
@@ -125,15 +126,15 @@ pub(super) fn disk(cx: ViewContext<'_>, disk: &Disk) -> Html {
         html! {
             <div class={(name == "peers").then_some("is-wide")} data-testid="own-state-field"
                 data-field={name.clone()} data-value={value.clone()} title={value.clone()}>
-                { element("dt", name.clone()) }{ element("dd", value.clone()) }
+                { text_element("dt", name.clone()) }{ text_element("dd", value.clone()) }
             </div>
         }
     };
     let state = |(name, fields): &(String, Vec<_>)| {
         html! {
             <>
-                <h3>{ element("code", name.clone()) }</h3>
-                <dl class="kv states">{ each(fields, &field) }</dl>
+                <h3>{ text_element("code", name.clone()) }</h3>
+                <dl class="kv states">{ render_each(fields, &field) }</dl>
             </>
         }
     };
@@ -144,23 +145,23 @@ pub(super) fn disk(cx: ViewContext<'_>, disk: &Disk) -> Html {
     html! {
         <section class="own-disk" data-testid="own-disk" data-store={disk.store.to_string()}>
             { translated(cx, "h2", &disk.title) }
-            <div class="st-states" tabindex="0">{ each(&disk.states, &state) }</div>
+            <div class="st-states" tabindex="0">{ render_each(&disk.states, &state) }</div>
             <h3>{ cx.t("stores-rows") }<span class="note">{ count }</span></h3>
-            { rows(cx, disk) }
+            { render_rows(cx, disk) }
         </section>
     }
 }
 
 /// A virtual list. The worker sends only the rows around the visible ones.
-fn rows(cx: ViewContext<'_>, disk: &Disk) -> Html {
+fn render_rows(cx: ViewContext<'_>, disk: &Disk) -> Html {
     let (store, count, first) = (disk.store, disk.count as usize, disk.first as usize);
     let scroll = cx.send.reform(move |event: Event| {
         let pixels = event.target_unchecked_into::<Element>().scroll_top();
-        let first = window(count, pixels.into()).start as u32;
+        let first = visible_range(count, pixels.into()).start as u32;
         Command::Scroll(first).into()
     });
     let spacer =
-        |rows: usize| html! { <div style={format!("height:{}px", rows * ROW as usize)} /> };
+        |rows: usize| html! { <div style={format!("height:{}px", rows * ROW_HEIGHT as usize)} /> };
     let column = |key: &str, class: &'static str| {
         html! { <span role="columnheader" {class}>{ cx.t(key) }</span> }
     };
@@ -172,20 +173,21 @@ fn rows(cx: ViewContext<'_>, disk: &Disk) -> Html {
                 { column("stores-bytes", "n") }
             </div>
             { spacer(first) }
-            { each(&disk.rows, &row) }
+            { render_each(&disk.rows, &render_row) }
             { spacer(count.saturating_sub(first + disk.rows.len())) }
         </div>
     }
 }
 
-fn row(row: &DiskRow) -> Html {
+fn render_row(row: &DiskRow) -> Html {
     let database = if row.is_raft { "raftdb" } else { "kvdb" };
     html! {
         <div class="vl-row st-row" role="row" data-testid="own-row"
             title={format!("{database}\n{}\n{}", hex(&row.key), row.values)}>
             <code role="cell">{ hex_short(&row.key) }</code>
             <span class="st-mean" role="cell">
-                { element("b", row.meaning.clone()) }{ element("small", clip(&row.values, 60)) }
+                { text_element("b", row.meaning.clone()) }
+                { text_element("small", clip(&row.values, 60)) }
             </span>
             <span class="n" role="cell">{ row.size }</span>
         </div>

@@ -7,47 +7,50 @@ use lab_protocol::{
 use yew::prelude::*;
 
 use super::{
-    command_button, each, element, file_button, file_status, paragraph, quote, remark, say,
-    translated,
+    command_button, file_button, file_status, paragraph, quote, remark, render_each, text_element,
+    translate, translated,
 };
 use crate::{
-    i18n::{Arg, format::grouped},
+    i18n::{Arg, format::group_digits},
     platform::browser,
     view::{button::button, context::ViewContext, icons::icon},
 };
 
 /// In narrower windows, parts without failures start collapsed. In pixels.
-const NARROW: f64 = 720.0;
+const NARROW_WIDTH: f64 = 720.0;
 
 pub(super) fn tests(cx: ViewContext<'_>, tests: &Tests) -> Html {
     let bugs = tests.bugs.iter().enumerate();
-    let is_wide = browser::width() >= NARROW;
+    let is_wide = browser::window_width() >= NARROW_WIDTH;
     html! {
         <>
-            { head(cx, tests) }
+            { render_header(cx, tests) }
             { file_status(cx) }
             if tests.is_memory_full {
                 <p class="own-note" role="status">
                     { icon("memory") }
                     <span>
-                        { element("b", cx.t("memory-full")) }{ " " }{ cx.t("memory-full-more") }
+                        { text_element("b", cx.t("memory-full")) }{ " " }
+                        { cx.t("memory-full-more") }
                     </span>
                 </p>
             }
             if !tests.earlier.is_empty() {
                 <section class="own-earlier">
-                    { element("h2", cx.t("earlier-title")) }
-                    <ul>{ each(&tests.earlier, &|bug| earlier_bug(cx, bug)) }</ul>
+                    { text_element("h2", cx.t("earlier-title")) }
+                    <ul>{ render_each(&tests.earlier, &|bug| earlier_bug(cx, bug)) }</ul>
                 </section>
             }
-            <ol class="own-bugs">{ for bugs.map(|(nth, one)| bug(cx, one, nth == 0)) }</ol>
+            <ol class="own-bugs">{ for bugs.map(|(nth, one)| render_bug(cx, one, nth == 0)) }</ol>
             <section class="own-all">
                 <h2>
-                    { say(cx, &tests.heading) + " " }
-                    { element("span", cx.t("all-tests-more")) }
+                    { translate(cx, &tests.heading) + " " }
+                    { text_element("span", cx.t("all-tests-more")) }
                 </h2>
-                { each(&tests.notes, &|note| paragraph(cx, "own-why", Some(note))) }
-                <div class="own-parts">{ each(&tests.parts, &|one| part(cx, one, is_wide)) }</div>
+                { render_each(&tests.notes, &|note| paragraph(cx, "own-why", Some(note))) }
+                <div class="own-parts">
+                    { render_each(&tests.parts, &|one| render_part(cx, one, is_wide)) }
+                </div>
             </section>
             <footer class="own-foot">
                 if tests.can_start_servers {
@@ -60,7 +63,7 @@ pub(super) fn tests(cx: ViewContext<'_>, tests: &Tests) -> Html {
     }
 }
 
-fn head(cx: ViewContext<'_>, tests: &Tests) -> Html {
+fn render_header(cx: ViewContext<'_>, tests: &Tests) -> Html {
     let (done, all) = tests.progress;
     let count = |count: u32| Arg::Count(count.into());
     let counts = [("done", count(done)), ("all", count(all))];
@@ -68,7 +71,7 @@ fn head(cx: ViewContext<'_>, tests: &Tests) -> Html {
         <header class="own-head">
             <div>
                 <h1 tabindex="-1" aria-live="polite" data-testid="own-title">
-                    { say(cx, &tests.title) }
+                    { translate(cx, &tests.title) }
                 </h1>
                 { paragraph(cx, "", tests.subtitle.as_ref()) }
             </div>
@@ -77,7 +80,7 @@ fn head(cx: ViewContext<'_>, tests: &Tests) -> Html {
                     aria-label={cx.t("tests-label")}></progress>
                 <p>
                     <b data-testid="own-runs">{ cx.tr("tests-progress", counts) }</b>
-                    { say(cx, &tests.time_left) }
+                    { translate(cx, &tests.time_left) }
                 </p>
             </div>
             { command_button(cx, "btn", &tests.control) }
@@ -98,7 +101,7 @@ fn earlier_bug(cx: ViewContext<'_>, bug: &Status) -> Html {
     }
 }
 
-fn bug(cx: ViewContext<'_>, bug: &Bug, is_first: bool) -> Html {
+fn render_bug(cx: ViewContext<'_>, bug: &Bug, is_first: bool) -> Html {
     let class = if is_first { "btn primary" } else { "btn" };
     html! {
         <li class="own-bug" key={bug.key.as_str()} data-testid="own-bug">
@@ -106,16 +109,16 @@ fn bug(cx: ViewContext<'_>, bug: &Bug, is_first: bool) -> Html {
                 { translated(cx, "h2", &bug.title) }
                 { button(cx, class, "own-watch", "play", "bug-watch", bug.watch) }
             </header>
-            { each(&bug.quotes, &|one| quote(cx, one)) }
+            { render_each(&bug.quotes, &|one| quote(cx, one)) }
             { paragraph(cx, "own-why", bug.detail.as_ref()) }
             { remark(cx, Some("own-said"), bug.reason.as_ref()) }
-            <ul>{ each(&bug.tests, &|test| bug_test(cx, test)) }</ul>
-            { unfold(cx, bug.more.as_ref()) }
+            <ul>{ render_each(&bug.tests, &|test| bug_test(cx, test)) }</ul>
+            { render_more_button(cx, bug.more.as_ref()) }
         </li>
     }
 }
 
-fn unfold(cx: ViewContext<'_>, more: Option<&Button>) -> Html {
+fn render_more_button(cx: ViewContext<'_>, more: Option<&Button>) -> Html {
     more.map_or_else(Html::default, |more| command_button(cx, "own-unfold", more))
 }
 
@@ -135,37 +138,38 @@ fn bug_test(cx: ViewContext<'_>, test: &BugTest) -> Html {
     };
     html! {
         <li>
-            { element("b", test.name.clone()) }{ translated(cx, "span", &test.summary) }
+            { text_element("b", test.name.clone()) }{ translated(cx, "span", &test.summary) }
             <span class="own-schedules">
-                { each(&test.schedules, &schedule) }{ unfold(cx, test.more.as_ref()) }
+                { render_each(&test.schedules, &schedule) }
+                { render_more_button(cx, test.more.as_ref()) }
             </span>
         </li>
     }
 }
 
-fn part(cx: ViewContext<'_>, part: &Part, is_wide: bool) -> Html {
-    let name = say(cx, &part.status.name);
+fn render_part(cx: ViewContext<'_>, part: &Part, is_wide: bool) -> Html {
+    let name = translate(cx, &part.status.name);
     html! {
         <details open={part.needs_attention || is_wide} key={name.as_str()}>
             <summary>
-                { icon("chevron") }{ element("b", name.clone()) }
+                { icon("chevron") }{ text_element("b", name.clone()) }
                 { part.title.as_ref().map(|title| translated(cx, "span", title)) }
-                <em class={state_class(&part.status)}>{ say(cx, &part.status.summary) }</em>
+                <em class={state_class(&part.status)}>{ translate(cx, &part.status.summary) }</em>
             </summary>
-            <ul>{ each(&part.tests, &|one| test(cx, one)) }</ul>
+            <ul>{ render_each(&part.tests, &|one| render_test(cx, one)) }</ul>
         </details>
     }
 }
 
-fn test(cx: ViewContext<'_>, test: &Test) -> Html {
-    let (status, name) = (&test.status, say(cx, &test.status.name));
+fn render_test(cx: ViewContext<'_>, test: &Test) -> Html {
+    let (status, name) = (&test.status, translate(cx, &test.status.name));
     html! {
         <li class={state_class(status)} data-testid="own-test"
             data-verdict={status.state.to_string()}>
             { icon(&status.icon) }
             <span title={name.clone()}>{ name }</span>
-            <b class={test.icon_suffices.then_some("heard")}>{ say(cx, &status.summary) }</b>
-            { element("em", grouped(test.passed.into())) }
+            <b class={test.icon_suffices.then_some("heard")}>{ translate(cx, &status.summary) }</b>
+            { text_element("em", group_digits(test.passed.into())) }
         </li>
     }
 }

@@ -1,6 +1,6 @@
 //! Banners and notices, which leave the rest of the page usable.
 
-use protocol::{AskId, ClusterName, DiskKind, StorageUse};
+use protocol::{ClusterName, DiskKind, RequestId, StorageUse};
 use types::{
     settings::{ElectionWarning, SettingSpec},
     verdict::Violation,
@@ -10,7 +10,7 @@ use yew::prelude::*;
 use crate::{
     commands,
     i18n::{
-        format::{MESSAGE_MAX, seconds, shorten},
+        format::{MAX_MESSAGE_CHARS, seconds, shorten},
         variants, verdicts,
     },
     state::{
@@ -28,25 +28,25 @@ use crate::{
 };
 
 /// Maximum number of other clusters offered for deletion.
-const OTHERS_SHOWN: usize = 5;
+const MAX_OTHER_CLUSTERS: usize = 5;
 
 /// The banner below the top bar.
 pub fn banner(cx: ViewContext<'_>) -> Html {
-    let is_told = cx.state.verdict == Some(Verdict::Invariant);
-    if let Some(violation) = cx.state.stopped_by().filter(|_| !is_told) {
-        return stopped(cx, violation);
+    let is_details_open = cx.state.verdict == Some(Verdict::Invariant);
+    if let Some(violation) = cx.state.pausing_violation().filter(|_| !is_details_open) {
+        return violation_banner(cx, violation);
     }
-    if let Some(warning) = cx.state.leaderless() {
-        return no_leader(cx, warning);
+    if let Some(warning) = cx.state.election_warning() {
+        return no_leader_banner(cx, warning);
     }
     let reason = match &cx.state.disks {
         Some(DiskKind::Memory { reason }) => Some(reason.clone()),
         _ => None,
     };
     let (text, more, reason) = match (&cx.state.storage, reason) {
-        (None, None) => return other_settings(cx),
-        (Some((used, _)), None) => ("banner-full", "banner-full-real", megabytes(used)),
-        (Some((used, _)), Some(_)) => ("banner-full", "banner-full-memory", megabytes(used)),
+        (None, None) => return settings_mismatch_banner(cx),
+        (Some((used, _)), None) => ("banner-full", "banner-full-real", format_megabytes(used)),
+        (Some((used, _)), Some(_)) => ("banner-full", "banner-full-memory", format_megabytes(used)),
         (None, Some(reason)) => ("banner-memory", "banner-memory-more", reason),
     };
     if cx.state.phase != Phase::Open {
@@ -59,7 +59,8 @@ pub fn banner(cx: ViewContext<'_>) -> Html {
                 <b>{ cx.t(text) }</b>{ " " }{ cx.t(more) }
                 <small data-testid="banner-reason">{ reason }</small>
             </span>
-            { for cx.state.storage.iter().map(|(used, chosen)| others(cx, used, chosen.as_ref())) }
+            { for cx.state.storage.iter().map(|(used, chosen)|
+                render_delete_buttons(cx, used, chosen.as_ref())) }
             { button(cx, "btn sm", "banner-retry", "", "banner-retry", ClusterMsg::Reload) }
             { button(cx, "btn sm", "banner-save", "", "banner-save", ClusterMsg::SaveDisks) }
         </div>
@@ -67,13 +68,17 @@ pub fn banner(cx: ViewContext<'_>) -> Html {
 }
 
 /// The storage usage reported by the browser.
-fn megabytes(used: &StorageUse) -> String {
+fn format_megabytes(used: &StorageUse) -> String {
     let megabytes = |bytes: u64| format!("{} MB", bytes.div_ceil(1 << 20));
     used.bytes.map(megabytes).unwrap_or_default()
 }
 
 /// Buttons to delete other clusters to free space, or the confirmation for the selected one.
-fn others(cx: ViewContext<'_>, used: &StorageUse, chosen: Option<&ClusterName>) -> Html {
+fn render_delete_buttons(
+    cx: ViewContext<'_>,
+    used: &StorageUse,
+    chosen: Option<&ClusterName>,
+) -> Html {
     let button = |class, id, key: &str, cluster: &ClusterName, msg: ClusterMsg| {
         html! {
             <button type="button" {class} data-testid={id} onclick={cx.on(msg)}>
@@ -95,15 +100,15 @@ fn others(cx: ViewContext<'_>, used: &StorageUse, chosen: Option<&ClusterName>) 
                 let choose = ClusterMsg::Choose(Some(cluster.clone()));
                 button("btn sm", "banner-delete", "banner-delete", cluster, choose)
             };
-            html! { <>{ for used.others.iter().take(OTHERS_SHOWN).map(other) }</> }
+            html! { <>{ for used.others.iter().take(MAX_OTHER_CLUSTERS).map(other) }</> }
         }
     }
 }
 
 /// The banner for a violation that paused virtual time. With the details closed, only this explains
 /// why no store responds.
-fn stopped(cx: ViewContext<'_>, violation: &Violation) -> Html {
-    let name = cx.t(verdicts::invariant(violation.invariant));
+fn violation_banner(cx: ViewContext<'_>, violation: &Violation) -> Html {
+    let name = cx.t(verdicts::invariant_key(violation.invariant));
     html! {
         <div class="banner bad" data-testid="banner-stopped" role="status">
             { icon("shieldx") }
@@ -119,11 +124,11 @@ fn stopped(cx: ViewContext<'_>, violation: &Violation) -> Html {
 }
 
 /// The banner for settings that prevent an election.
-fn no_leader(cx: ViewContext<'_>, warning: ElectionWarning) -> Html {
+fn no_leader_banner(cx: ViewContext<'_>, warning: ElectionWarning) -> Html {
     html! {
         <div class="banner warn" data-testid="banner-no-leader" role="status">
             { icon("warn") }
-            <span>{ cx.say(&variants::election(warning)) }</span>
+            <span>{ cx.format(&variants::describe_election_warning(warning)) }</span>
             { button(cx, "btn sm", "banner-change", "", "banner-change",
                 Msg::Open(Overlay::NewCluster)) }
         </div>
@@ -131,28 +136,28 @@ fn no_leader(cx: ViewContext<'_>, warning: ElectionWarning) -> Html {
 }
 
 /// The banner for an existing cluster whose settings differ from the URL.
-fn other_settings(cx: ViewContext<'_>) -> Html {
+fn settings_mismatch_banner(cx: ViewContext<'_>) -> Html {
     let ignored_settings = cx.state.ignored_settings();
     // The user asked for a new cluster, but the name is taken.
     let is_taken = cx.state.setup.is_new && cx.state.resumed;
     if ignored_settings.is_empty() && !is_taken {
         return Html::default();
     }
-    let in_force = cx.state.settings();
-    let other = |(spec, asked): &(&SettingSpec, u64)| {
-        let text = |value: u64| setting::value(cx, &spec.text(value));
-        let now = in_force.get(spec.name).map(text);
+    let current = cx.state.settings();
+    let other = |(spec, requested): &(&SettingSpec, u64)| {
+        let text = |value: u64| setting::value_label(cx, &spec.format(value));
+        let now = current.get(spec.name).map(text);
         cx.tr(
             "banner-setting",
             [
-                ("setting", setting::setting(cx, spec.name).into()),
-                ("asked", text(*asked).into()),
+                ("setting", setting::setting_label(cx, spec.name).into()),
+                ("asked", text(*requested).into()),
                 ("now", now.unwrap_or_default().into()),
             ],
         )
     };
     let others: Vec<String> = ignored_settings.iter().map(other).collect();
-    let beside = cx.state.setup.beside();
+    let beside = cx.state.setup.alternate_name();
     html! {
         <div class="banner" data-testid="banner-settings" role="status">
             { icon("info") }
@@ -161,10 +166,10 @@ fn other_settings(cx: ViewContext<'_>) -> Html {
                 if !others.is_empty() { { " " }{ cx.t("banner-settings-more") } }
                 <small data-testid="banner-differences">{ others.join(" · ") }</small>
             </span>
-            { command_buttons::button(cx, commands::RESET_AS_ASKED.command()) }
+            { command_buttons::button(cx, commands::RESET_TO_URL.command()) }
             <button type="button" class="btn sm" data-testid="banner-beside"
                 title={beside.as_str().to_owned()}
-                onclick={cx.on(ClusterMsg::OpenBeside)}>{ cx.t("banner-beside") }</button>
+                onclick={cx.on(ClusterMsg::OpenAlternate)}>{ cx.t("banner-beside") }</button>
             { button(cx, "btn sm", "banner-keep", "", "banner-keep", ClusterMsg::KeepSettings) }
         </div>
     }
@@ -172,29 +177,29 @@ fn other_settings(cx: ViewContext<'_>) -> Html {
 
 /// Notices, which stay until the user closes them.
 pub fn notices(cx: ViewContext<'_>) -> Html {
-    let notice = |told: &ShownNotice| {
-        let (name, sentences) = variants::explain(&told.what);
-        let words: Vec<String> = sentences.iter().map(|one| cx.say(one)).collect();
+    let notice = |shown: &ShownNotice| {
+        let (name, sentences) = variants::describe_page_notice(&shown.what);
+        let text: Vec<String> = sentences.iter().map(|one| cx.format(one)).collect();
         let id = if name == "Misuse" { "misuse" } else { "notice" };
         html! {
-            <div class="toast" key={told.number} data-testid={id} data-notice={name} role="alert">
+            <div class="toast" key={shown.number} data-testid={id} data-notice={name} role="alert">
                 { icon("warn") }
-                <span>{ shorten(&words.join(" "), MESSAGE_MAX) }</span>
+                <span>{ shorten(&text.join(" "), MAX_MESSAGE_CHARS) }</span>
                 { icon_button(cx, "ib sm", "notice-close", "x", cx.t("close"),
-                    PageMsg::Dismiss(told.number)) }
+                    PageMsg::Dismiss(shown.number)) }
             </div>
         }
     };
     html! {
         <div class="toasts">
             { for cx.state.notices.iter().map(notice) }
-            { for cx.state.job().map(|ask| job(cx, ask)) }
+            { for cx.state.job().map(|ask| render_job_progress(cx, ask)) }
         </div>
     }
 }
 
 /// The progress of a long-running job.
-fn job(cx: ViewContext<'_>, ask: AskId) -> Html {
+fn render_job_progress(cx: ViewContext<'_>, ask: RequestId) -> Html {
     let at = cx.state.job_at.map(|at| seconds(at.get()));
     html! {
         // Key by job so that each gets a new element. It appears after a delay, so most jobs never

@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use crate::{
     i18n::{
-        format::{MESSAGE_MAX, shorten},
+        format::{MAX_MESSAGE_CHARS, shorten},
         variants,
     },
     state::{Phase, page::Overlay},
@@ -39,7 +39,7 @@ pub fn blocking_screen(cx: ViewContext<'_>) -> Html {
         Phase::Died(error) => (vec![error.clone()], vec![restart()]),
         Phase::NoWorker(error) => (vec![error.clone()], vec![reload()]),
         Phase::CannotOpen(error) => {
-            let text = cx.say(&variants::open(error));
+            let text = cx.format(&variants::describe_open_error(error));
             let files = [
                 button("save-disks", "banner-save", ClusterMsg::SaveDisks),
                 button(
@@ -60,8 +60,8 @@ pub fn blocking_screen(cx: ViewContext<'_>) -> Html {
         }
         Phase::BadUrl => {
             let errors = cx.state.setup.errors.iter();
-            let errors = errors.map(|error| cx.say(&variants::setup(error)));
-            let plain = button("plain-address", "blocked-plain", ClusterMsg::PlainAddress);
+            let errors = errors.map(|error| cx.format(&variants::describe_setup_error(error)));
+            let plain = button("plain-address", "blocked-plain", ClusterMsg::OpenPlainUrl);
             (errors.collect(), vec![plain])
         }
     };
@@ -70,22 +70,22 @@ pub fn blocking_screen(cx: ViewContext<'_>) -> Html {
         Phase::Died(_) if !cx.state.is_saved() => cx.t("blocked-died-unsaved"),
         _ => cx.t(&format!("{title}-text")),
     };
-    card(cx, cx.t(&title), text, &message, buttons)
+    render_card(cx, cx.t(&title), text, &message, buttons)
 }
 
-fn card(
+fn render_card(
     cx: ViewContext<'_>,
     title: String,
     text: String,
     message: &[String],
     buttons: Vec<Button>,
 ) -> Html {
-    let button = |(at, (id, words, msg)): (usize, Button)| {
+    let button = |(at, (id, label, msg)): (usize, Button)| {
         let class = if at == 0 { "btn primary" } else { "btn" };
         html! {
             <button type="button" class={class} data-testid={id}
                 data-first={(at == 0).then_some("")}
-                onclick={cx.on(msg)}>{ words }</button>
+                onclick={cx.on(msg)}>{ label }</button>
         }
     };
     html! {
@@ -96,7 +96,7 @@ fn card(
                 if !message.is_empty() {
                     <ul class="blocking-message" data-testid="blocked-message">
                         { for message.iter().map(|one| html! {
-                            <li>{ shorten(one, MESSAGE_MAX) }</li>
+                            <li>{ shorten(one, MAX_MESSAGE_CHARS) }</li>
                         }) }
                     </ul>
                 }

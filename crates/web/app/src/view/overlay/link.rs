@@ -13,14 +13,14 @@ use crate::{
     update::{Msg, NetworkMsg},
     view::{
         command_buttons,
-        context::{ViewContext, yes},
+        context::{ViewContext, bool_attr},
         explanation,
         overlay::menu,
     },
 };
 
 /// The properties, by the locale key and the icon of their row, with the values to choose from.
-const ROWS: [(&str, &str, [LinkChange; 3]); 4] = [
+const PROPERTY_ROWS: [(&str, &str, [LinkChange; 3]); 4] = [
     (
         "link-latency",
         "hourglass",
@@ -63,29 +63,32 @@ const ROWS: [(&str, &str, [LinkChange; 3]); 4] = [
 pub fn menu(cx: ViewContext<'_>, links: Links, at: (f64, f64)) -> Html {
     let choice = |other: Links| {
         html! {
-            <button type="button" data-testid="links-choice" aria-pressed={yes(other == links)}
+            <button type="button" data-testid="links-choice"
+                aria-pressed={bool_attr(other == links)}
                 onclick={cx.on(Msg::Open(Overlay::LinkMenu(other, at.0, at.1)))}>
-                { name(cx, other) }
+                { links_label(cx, other) }
             </button>
         }
     };
-    let entry = |one: &&'static commands::LinkCommand| command_buttons::entry(cx, one.on(links));
+    let entry =
+        |one: &&'static commands::LinkCommand| command_buttons::menu_entry(cx, one.on(links));
     let content = html! {
         <>
             <div class="mn-head">
-                <b>{ explanation::term(cx, "links-title") }</b><span>{ name(cx, links) }</span>
+                <b>{ explanation::term(cx, "links-title") }</b>
+                <span>{ links_label(cx, links) }</span>
             </div>
-            <div class="seg mn-links">{ for beside(cx, links).into_iter().map(choice) }</div>
+            <div class="seg mn-links">{ for related_links(cx, links).into_iter().map(choice) }</div>
             { for commands::ON_LINKS.iter().map(entry) }
             <hr />
-            { for ROWS.iter().map(|row| values(cx, links, row)) }
+            { for PROPERTY_ROWS.iter().map(|row| render_value_buttons(cx, links, row)) }
         </>
     };
-    menu::at(at, cx.t("links-title"), content)
+    menu::positioned_menu(at, cx.t("links-title"), content)
 }
 
 /// The alternative link selections to offer for `links`.
-fn beside(cx: ViewContext<'_>, links: Links) -> Vec<Links> {
+fn related_links(cx: ViewContext<'_>, links: Links) -> Vec<Links> {
     match links {
         Links::One(a, b) | Links::Both(a, b) => {
             let (a, b) = (a.min(b), a.max(b));
@@ -107,7 +110,7 @@ fn beside(cx: ViewContext<'_>, links: Links) -> Vec<Links> {
     }
 }
 
-fn name(cx: ViewContext<'_>, links: Links) -> String {
+fn links_label(cx: ViewContext<'_>, links: Links) -> String {
     match links {
         Links::One(from, to) => format!("{from} → {to}"),
         Links::Both(one, other) => format!("{one} ⇄ {other}"),
@@ -116,34 +119,34 @@ fn name(cx: ViewContext<'_>, links: Links) -> String {
 }
 
 /// A row of toggle buttons for one property's values.
-fn values(
+fn render_value_buttons(
     cx: ViewContext<'_>,
     links: Links,
-    (key, sign, changes): &(&'static str, &'static str, [LinkChange; 3]),
+    (key, icon_name, changes): &(&'static str, &'static str, [LinkChange; 3]),
 ) -> Html {
     let value = |change: &LinkChange| {
         let change = *change;
         html! {
             <button type="button" data-testid="link-value"
-                aria-pressed={yes(cx.state.all_have(links, change))}
+                aria-pressed={bool_attr(cx.state.all_links_have(links, change))}
                 onclick={cx.on(NetworkMsg::ChangeLinks(links, Some(change)))}>
-                { amount(change).trim_end_matches(" KB/s") }
+                { format_change(change).trim_end_matches(" KB/s") }
             </button>
         }
     };
     let seg = html! { <span class="seg">{ for changes.iter().map(value) }</span> };
-    menu::item_with(sign, cx.t(key), seg)
+    menu::item_with_control(icon_name, cx.t(key), seg)
 }
 
-fn percent(permille: u64) -> String {
+fn format_percent(permille: u64) -> String {
     format!("{} %", decimals(permille as f64 / 10.0, 1))
 }
 
-fn amount(change: LinkChange) -> String {
+fn format_change(change: LinkChange) -> String {
     match change {
         LinkChange::Latency(ms @ 1_000..) => format!("{} s", decimals(ms as f64 / 1e3, 1)),
         LinkChange::Latency(ms) => format!("{ms} ms"),
-        LinkChange::Loss(share) | LinkChange::Reorder(share) => percent(share),
+        LinkChange::Loss(share) | LinkChange::Reorder(share) => format_percent(share),
         // One byte per millisecond is one kilobyte per second.
         LinkChange::Bandwidth(bytes) => format!("{bytes} KB/s"),
     }
@@ -151,32 +154,32 @@ fn amount(change: LinkChange) -> String {
 
 /// Describes how `plan` differs from the cluster settings.
 pub fn describe_plan(cx: ViewContext<'_>, plan: LinkPlan) -> Vec<String> {
-    let usual = LinkPlan::of(&cx.state.settings());
+    let default = LinkPlan::from_settings(&cx.state.settings());
     let latency = |plan: &LinkPlan| (plan.latency_ms_min, plan.latency_ms_max);
-    let mut words = Vec::new();
+    let mut text = Vec::new();
     if plan.clogged {
-        words.push(cx.t("link-clogged"));
+        text.push(cx.t("link-clogged"));
     }
-    if latency(&plan) != latency(&usual) {
-        words.push(match latency(&plan) {
-            (min, max) if min == max => amount(LinkChange::Latency(min)),
+    if latency(&plan) != latency(&default) {
+        text.push(match latency(&plan) {
+            (min, max) if min == max => format_change(LinkChange::Latency(min)),
             (min, max) => format!("{min}–{max} ms"),
         });
     }
-    for (key, own, usual) in [
-        ("link-lost", plan.loss_permille, usual.loss_permille),
+    for (key, own, default) in [
+        ("link-lost", plan.loss_permille, default.loss_permille),
         (
             "link-disordered",
             plan.reorder_permille,
-            usual.reorder_permille,
+            default.reorder_permille,
         ),
     ] {
-        if own != usual {
-            words.push(cx.tr(key, [("share", percent(own).into())]));
+        if own != default {
+            text.push(cx.tr(key, [("share", format_percent(own).into())]));
         }
     }
-    if plan.bytes_per_ms != usual.bytes_per_ms {
-        words.push(amount(LinkChange::Bandwidth(plan.bytes_per_ms)));
+    if plan.bytes_per_ms != default.bytes_per_ms {
+        text.push(format_change(LinkChange::Bandwidth(plan.bytes_per_ms)));
     }
-    words
+    text
 }

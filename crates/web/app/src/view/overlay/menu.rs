@@ -11,7 +11,7 @@ use crate::{
     update::Msg,
     view::{
         command_buttons,
-        context::{ViewContext, term_pill, yes},
+        context::{ViewContext, bool_attr, term_pill},
         icons::{icon, role_icon},
         injected_bugs,
         overlay::region,
@@ -20,7 +20,7 @@ use crate::{
 };
 
 /// A menu that opens at a point of the page. It moves away from the point if it would not fit.
-pub fn at((x, y): (f64, f64), name: String, content: Html) -> Html {
+pub fn positioned_menu((x, y): (f64, f64), name: String, content: Html) -> Html {
     html! {
         <div class="menu-at" style={format!("--x:{}px;--y:{}px", px(x.round()), px(y.round()))}>
             <div class="menu" role="dialog" data-testid="menu" key={name.clone()} aria-label={name}>
@@ -31,11 +31,11 @@ pub fn at((x, y): (f64, f64), name: String, content: Html) -> Html {
 }
 
 /// A collapsed group of rarely used entries. Only one group per menu is open at a time.
-pub fn group(sign: &'static str, words: String, content: Html) -> Html {
+pub fn group(icon_name: &'static str, text: String, content: Html) -> Html {
     html! {
         <details class="mn-group" name="menu-group">
             <summary class="mi">
-                { icon(sign) }<span>{ words }</span>{ icon("chevron") }
+                { icon(icon_name) }<span>{ text }</span>{ icon("chevron") }
             </summary>
             <div>{ content }</div>
         </details>
@@ -49,14 +49,14 @@ pub fn store(cx: ViewContext<'_>, id: StoreId, x: f64, y: f64) -> Html {
     };
 
     let entries = |commands: &[&'static StoreCommand]| -> Html {
-        let entry = |one: &&'static StoreCommand| command_buttons::entry(cx, one.on(id));
+        let entry = |one: &&'static StoreCommand| command_buttons::menu_entry(cx, one.on(id));
         commands.iter().map(entry).collect()
     };
     let content = html! {
         <>
             <div class="mn-head">
                 <b>{ id.to_string() }</b>
-                { head(cx, store) }
+                { render_store_status(cx, store) }
                 <span class="spacer"></span>
                 if let Some(peer) = store.peer {
                     <span class="mut">
@@ -68,21 +68,21 @@ pub fn store(cx: ViewContext<'_>, id: StoreId, x: f64, y: f64) -> Html {
                 { entries(commands::COMMON) }
             </div>
             <hr />
-            { region::on_store(cx, store) }
+            { region::store_entries(cx, store) }
             <hr />
             { for commands::STORE_GROUPS.iter().map(|one| {
                 group(one.icon, cx.t(one.label), entries(one.commands))
             }) }
             if cx.state.setup.options.allows(Permission::Bugs) {
                 { group("shield", cx.t("bugs-label"),
-                    injected_bugs::choice(cx, store, "menu-rules")) }
+                    injected_bugs::bug_select(cx, store, "menu-rules")) }
             }
         </>
     };
-    at((x, y), id.to_string(), content)
+    positioned_menu((x, y), id.to_string(), content)
 }
 
-fn head(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
+fn render_store_status(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     if is_alive(&store.life) && store.peer.is_none() {
         html! { <span class="mut">{ cx.t("role-none") }</span> }
     } else if is_alive(&store.life) && is_learner(store) {
@@ -103,13 +103,13 @@ fn head(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
 pub fn item(
     cx: ViewContext<'_>,
     id: impl Into<AttrValue>,
-    sign: &'static str,
-    words: String,
+    icon_name: &'static str,
+    text: String,
     key: &'static str,
     action: Option<Msg>,
     why: &str,
 ) -> Html {
-    let closed = action.is_none();
+    let disabled = action.is_none();
     let send = cx.send.clone();
     let click = Callback::from(move |_: MouseEvent| {
         if let Some(action) = &action {
@@ -118,23 +118,24 @@ pub fn item(
     });
     html! {
         <button type="button" class="mi" data-testid={id.into()}
-            data-first={(!closed).then_some("")} aria-disabled={yes(closed)} onclick={click}>
-            { icon(sign) }
-            <span>{ words }if closed { <small>{ why.to_owned() }</small> }</span>
+            data-first={(!disabled).then_some("")} aria-disabled={bool_attr(disabled)}
+            onclick={click}>
+            { icon(icon_name) }
+            <span>{ text }if disabled { <small>{ why.to_owned() }</small> }</span>
             if !key.is_empty() { <kbd>{ key }</kbd> }
         </button>
     }
 }
 
 /// A menu entry with a choice beside its label.
-pub fn item_with(sign: &'static str, words: String, choice: Html) -> Html {
-    html! { <div class="mi is-wide">{ icon(sign) }<span>{ words }</span>{ choice }</div> }
+pub fn item_with_control(icon_name: &'static str, text: String, choice: Html) -> Html {
+    html! { <div class="mi is-wide">{ icon(icon_name) }<span>{ text }</span>{ choice }</div> }
 }
 
 /// The menu of the cluster.
 pub fn cluster(cx: ViewContext<'_>) -> Html {
     let group = |commands: &&[&'static Definition]| {
-        html! { <>{ command_buttons::global(cx, commands) }<hr /></> }
+        html! { <>{ command_buttons::global_entries(cx, commands) }<hr /></> }
     };
     html! {
         <div class="menu hang" role="dialog" data-testid="menu" aria-label={cx.t("brand-name")}>
@@ -150,7 +151,7 @@ pub fn scheduler(cx: ViewContext<'_>) -> Html {
     html! {
         <div class="menu hang is-right" role="dialog" data-testid="menu"
             aria-label={cx.t("scheduler-title")}>
-            { command_buttons::global(cx, commands::ON_SCHEDULER) }
+            { command_buttons::global_entries(cx, commands::ON_SCHEDULER) }
         </div>
     }
 }

@@ -23,7 +23,7 @@ use crate::{
 };
 
 /// The distance between the message and its menu, in pixels.
-const BESIDE: f64 = 16.0;
+const MENU_OFFSET: f64 = 16.0;
 
 /// The menu, next to the message.
 pub fn menu(cx: ViewContext<'_>, picked: MessageKey) -> Html {
@@ -34,8 +34,8 @@ pub fn menu(cx: ViewContext<'_>, picked: MessageKey) -> Html {
     let entry = |definition: &&'static MessageCommand| {
         let command = definition.on(picked);
         match definition.id == DELAY.id && cx.state.availability(command).is_ok() {
-            true => delays(cx, picked),
-            false => command_buttons::entry(cx, command),
+            true => render_delay_buttons(cx, picked),
+            false => command_buttons::menu_entry(cx, command),
         }
     };
     let content = html! {
@@ -47,10 +47,10 @@ pub fn menu(cx: ViewContext<'_>, picked: MessageKey) -> Html {
                 { term_pill(message.term) }
             </div>
             <p class="mn-facts">
-                { detail(cx, message.detail) }
+                { render_detail(cx, message.detail) }
                 if matches!(message.detail, MessageDetail::Vote(_) | MessageDetail::Rejected)
-                    && let Some(cause) = cx.state.cause_of(message) {
-                    { why::ask(cx, WhyTopic::Report(message.from, cause)) }
+                    && let Some(cause) = cx.state.response_cause(message) {
+                    { why::why_button(cx, WhyTopic::Report(message.from, cause)) }
                 }
                 { cx.tr("message-times", [
                     ("sent", seconds(message.sent.get()).into()),
@@ -60,25 +60,29 @@ pub fn menu(cx: ViewContext<'_>, picked: MessageKey) -> Html {
             { for commands::ON_MESSAGE.iter().map(entry) }
         </>
     };
-    menu::at(place(cx, message), name, content)
+    menu::positioned_menu(menu_position(cx, message), name, content)
 }
 
 /// The point on the page next to the message.
-fn place(cx: ViewContext<'_>, message: &MessageFrame) -> (f64, f64) {
+fn menu_position(cx: ViewContext<'_>, message: &MessageFrame) -> (f64, f64) {
     let now = cx.state.frame.as_ref().map(|frame| frame.now);
     let at = progress(message, now.unwrap_or_default());
-    let way = cx.state.geometry().way(message.from, message.to, LANE);
-    let point = way
-        .map(|(from, to)| from.towards(to, at))
-        .unwrap_or_default();
+    let way = cx
+        .state
+        .geometry()
+        .link_ends(message.from, message.to, LANE);
+    let point = way.map(|(from, to)| from.lerp(to, at)).unwrap_or_default();
     let stage = measure::area("stage");
     let edge = stage.map(|stage| stage.corner).unwrap_or_default();
-    (edge.x + point.x + BESIDE, edge.y + point.y + BESIDE)
+    (
+        edge.x + point.x + MENU_OFFSET,
+        edge.y + point.y + MENU_OFFSET,
+    )
 }
 
-fn detail(cx: ViewContext<'_>, detail: MessageDetail) -> Html {
+fn render_detail(cx: ViewContext<'_>, detail: MessageDetail) -> Html {
     let at = |key: &str, index: LogIndex| cx.tr(key, [("index", index.to_string().into())]);
-    let words = match detail {
+    let text = match detail {
         MessageDetail::Plain => return Html::default(),
         MessageDetail::Entries(first, last) if first == last => at("message-entry", first),
         MessageDetail::Entries(first, last) => cx.tr(
@@ -95,11 +99,11 @@ fn detail(cx: ViewContext<'_>, detail: MessageDetail) -> Html {
         MessageDetail::Commit(index) => at("message-commit", index),
         MessageDetail::Chunk(nth) => cx.tr("message-nth-chunk", [("nth", nth.to_string().into())]),
     };
-    html! { <b>{ words }</b> }
+    html! { <b>{ text }</b> }
 }
 
 /// The choice of a delay.
-fn delays(cx: ViewContext<'_>, picked: MessageKey) -> Html {
+fn render_delay_buttons(cx: ViewContext<'_>, picked: MessageKey) -> Html {
     let choice = |ms: u64| {
         let click = cx.on(Msg::Message(MessageMsg::Handle(
             picked,
@@ -112,5 +116,5 @@ fn delays(cx: ViewContext<'_>, picked: MessageKey) -> Html {
         }
     };
     let seg = html! { <span class="seg">{ for DELAYS_MS.into_iter().map(choice) }</span> };
-    menu::item_with(DELAY.icon, cx.t(DELAY.label), seg)
+    menu::item_with_control(DELAY.icon, cx.t(DELAY.label), seg)
 }

@@ -37,7 +37,7 @@ pub fn overlay(cx: ViewContext<'_>) -> Html {
             | Overlay::SchedulerMenu
             | Overlay::UntilMenu,
         ) => {
-            return shade(cx);
+            return render_backdrop(cx);
         }
         Some(Overlay::Confirm(command)) => confirm::confirm(cx, *command),
         Some(Overlay::StoreMenu(store, x, y)) => menu::store(cx, *store, *x, *y),
@@ -54,11 +54,11 @@ pub fn overlay(cx: ViewContext<'_>) -> Html {
         Some(Overlay::Lessons) => lesson::list(cx),
         Some(Overlay::Search) => search::search(cx),
     };
-    html! { <>{ shade(cx) }{ content }</> }
+    html! { <>{ render_backdrop(cx) }{ content }</> }
 }
 
 /// Closes the dialog or menu when the user clicks outside it.
-fn shade(cx: ViewContext<'_>) -> Html {
+fn render_backdrop(cx: ViewContext<'_>) -> Html {
     let class = match &cx.state.overlay {
         None => return Html::default(),
         Some(

@@ -10,59 +10,60 @@ use crate::{
     view::{
         button::button,
         choices::{Choice, choices},
-        context::{ViewContext, yes},
+        context::{ViewContext, bool_attr},
         icons::icon,
         overlay::{dialog, setting},
     },
 };
 
 /// The settings that have a row of their own.
-const STORES: &str = "stores";
-const PRESET: &str = "preset";
+const STORES_SETTING: &str = "stores";
+const PRESET_SETTING: &str = "preset";
 
 /// Renders the new cluster dialog.
 pub fn new_cluster(cx: ViewContext<'_>) -> Html {
-    let plain = |spec: &SettingSpec| ![STORES, PRESET].contains(&spec.name);
+    let plain = |spec: &SettingSpec| ![STORES_SETTING, PRESET_SETTING].contains(&spec.name);
     let content = html! {
         <>
             <div class="dg-body">
-                { presets(cx) }
-                { stores(cx) }
+                { render_presets(cx) }
+                { render_store_count(cx) }
                 <h2>{ cx.t("dialog-more") }</h2>
                 { setting::groups(cx, plain) }
-                { name(cx) }
+                { render_name_field(cx) }
             </div>
             <div class="dg-foot">
-                { setting::advice(cx) }
-                { keep(cx) }
+                { setting::validation_message(cx) }
+                { render_keep_checkbox(cx) }
                 { button(cx, "btn", "dialog-cancel", "", "partition-cancel", Msg::Close) }
-                { start(cx) }
+                { render_start_button(cx) }
             </div>
         </>
     };
     dialog::frame(cx, "new-cluster", cx.t("menu-new-cluster"), content)
 }
 
-fn start(cx: ViewContext<'_>) -> Html {
+fn render_start_button(cx: ViewContext<'_>) -> Html {
     let keeps = cx.state.forms.keeps_cluster;
     let is_open = matches!(cx.state.phase, Phase::Open | Phase::CannotOpen(_));
     let is_possible = match keeps {
         true => cx.state.new_cluster().is_some(),
         false => is_open,
     };
-    let is_closed = cx.state.form_settings().is_err() || !is_possible;
-    let (class, words) = match keeps {
+    let is_disabled = cx.state.form_settings().is_err() || !is_possible;
+    let (class, text) = match keeps {
         true => ("btn primary", cx.t("dialog-start")),
         false => ("btn danger-solid", cx.t("dialog-wipe-and-start")),
     };
     html! {
-        <button type="button" {class} data-testid="dialog-apply" aria-disabled={yes(is_closed)}
-            onclick={cx.on(ClusterMsg::Start)}>{ icon("play") }{ words }</button>
+        <button type="button" {class} data-testid="dialog-apply"
+            aria-disabled={bool_attr(is_disabled)}
+            onclick={cx.on(ClusterMsg::Start)}>{ icon("play") }{ text }</button>
     }
 }
 
 /// The checkbox for keeping the current cluster in this browser.
-fn keep(cx: ViewContext<'_>) -> Html {
+fn render_keep_checkbox(cx: ViewContext<'_>) -> Html {
     let key = match cx.state.is_saved() {
         true => "dialog-keep",
         false => "dialog-separate",
@@ -70,34 +71,34 @@ fn keep(cx: ViewContext<'_>) -> Html {
     html! {
         <label class="tick">
             <input type="checkbox" data-testid="keep-cluster" checked={cx.state.forms.keeps_cluster}
-                onchange={cx.ticked(ClusterMsg::KeepCurrent)} />
+                onchange={cx.on_toggle(ClusterMsg::KeepCurrent)} />
             { cx.t(key) }
         </label>
     }
 }
 
 /// The field for the new cluster's name, which also appears in its URL.
-fn name(cx: ViewContext<'_>) -> Html {
+fn render_name_field(cx: ViewContext<'_>) -> Html {
     html! {
         <label class="setting-field is-name">
             <span>{ cx.t("dialog-name") }<small>{ cx.t("dialog-name-help") }</small></span>
             <input type="text" class="in" data-testid="other-cluster" spellcheck="false"
                 autocapitalize="off" placeholder="cluster-…"
                 disabled={!cx.state.forms.keeps_cluster}
-                value={cx.state.forms.new_name.clone()} oninput={cx.typed(ClusterMsg::Name)} />
+                value={cx.state.forms.new_name.clone()} oninput={cx.on_input(ClusterMsg::Name)} />
         </label>
     }
 }
 
-fn stores(cx: ViewContext<'_>) -> Html {
-    let now = cx.state.form_text(STORES);
+fn render_store_count(cx: ViewContext<'_>) -> Html {
+    let now = cx.state.form_text(STORES_SETTING);
     let choice = |count: u64| {
         let text = count.to_string();
         Choice {
             id: format!("stores-{count}"),
-            words: text.clone(),
-            holds: now == text,
-            msg: Msg::Cluster(ClusterMsg::EditSetting(STORES.to_owned(), text)),
+            text: text.clone(),
+            is_selected: now == text,
+            msg: Msg::Cluster(ClusterMsg::EditSetting(STORES_SETTING.to_owned(), text)),
         }
     };
     let all = (3..=9).map(choice).collect();
@@ -118,14 +119,17 @@ fn stores(cx: ViewContext<'_>) -> Html {
 }
 
 /// The presets, each with a description.
-fn presets(cx: ViewContext<'_>) -> Html {
-    let now = cx.state.form_text(PRESET);
+fn render_presets(cx: ViewContext<'_>) -> Html {
+    let now = cx.state.form_text(PRESET_SETTING);
     let preset = |preset: Preset| {
         let name = preset.name();
-        let msg = Msg::Cluster(ClusterMsg::EditSetting(PRESET.to_owned(), name.to_owned()));
+        let msg = Msg::Cluster(ClusterMsg::EditSetting(
+            PRESET_SETTING.to_owned(),
+            name.to_owned(),
+        ));
         html! {
             <label class={classes!((now == name).then_some("on"))}>
-                <input type="radio" name={PRESET} data-testid={format!("preset-{name}")}
+                <input type="radio" name={PRESET_SETTING} data-testid={format!("preset-{name}")}
                     checked={now == name} onchange={cx.on(msg)} />
                 <span>
                     <b>{ cx.t(variants::preset_name(preset)) }</b>

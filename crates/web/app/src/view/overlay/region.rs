@@ -12,12 +12,12 @@ use crate::{
     update::{Msg, RegionMsg},
     view::{
         command_buttons,
-        context::{ViewContext, yes},
+        context::{ViewContext, bool_attr},
         overlay::{
             dialog,
-            menu::{item, item_with},
+            menu::{item, item_with_control},
         },
-        ruler::{leads_still, range},
+        ruler::{format_key_range, is_leader_alive},
         select::Select,
     },
 };
@@ -32,15 +32,15 @@ pub fn menu(cx: ViewContext<'_>) -> Html {
         <div class="menu hang" role="dialog" data-testid="menu" aria-label={shown.to_string()}>
             <div class="mn-head">
                 <b>{ shown.to_string() }</b>
-                <span>{ range(cx, &frame.region) }</span>
+                <span>{ format_key_range(cx, &frame.region) }</span>
                 <span class="spacer"></span>
                 <span class="mut">{ frame.region.epoch.to_string() }</span>
             </div>
             <div class="mn-regions">
-                { for frame.regions.iter().map(|one| choice(cx, shown, one)) }
+                { for frame.regions.iter().map(|one| render_region_entry(cx, shown, one)) }
             </div>
             <hr />
-            { command_buttons::global(cx, commands::ON_REGION) }
+            { command_buttons::global_entries(cx, commands::ON_REGION) }
             if cx.state.setup.embed && frame.scheduler.is_some() {
                 <hr />
                 { item(cx, "scheduler-menu", "settings", cx.t("scheduler-menu"), "",
@@ -50,17 +50,19 @@ pub fn menu(cx: ViewContext<'_>) -> Html {
     }
 }
 
-fn choice(cx: ViewContext<'_>, shown: RegionId, one: &RegionFrame) -> Html {
-    let id = one.region.id;
+fn render_region_entry(cx: ViewContext<'_>, shown: RegionId, item: &RegionFrame) -> Html {
+    let id = item.region.id;
     let on = id == shown;
     html! {
         <button type="button" class={classes!("mi", "mi-region", cx.state.region_class(id))}
-            aria-pressed={yes(on)} data-first={on.then_some("")}
+            aria-pressed={bool_attr(on)} data-first={on.then_some("")}
             data-testid="menu-region" data-region={id.get().to_string()}
             onclick={cx.on(RegionMsg::Show(id))}>
             <i></i>
-            <span><b>{ id.to_string() }</b>{ " " }<code>{ range(cx, &one.region) }</code></span>
-            if let Some(leader) = one.leader.filter(|leader| leads_still(cx, *leader)) {
+            <span>
+                <b>{ id.to_string() }</b>{ " " }<code>{ format_key_range(cx, &item.region) }</code>
+            </span>
+            if let Some(leader) = item.leader.filter(|leader| is_leader_alive(cx, *leader)) {
                 <span class="mut">{ leader.to_string() }</span>
             }
         </button>
@@ -68,7 +70,7 @@ fn choice(cx: ViewContext<'_>, shown: RegionId, one: &RegionFrame) -> Html {
 }
 
 /// The shown region's commands for a store's menu.
-pub fn on_store(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
+pub fn store_entries(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     let Some(region) = cx.state.region() else {
         return Html::default();
     };
@@ -79,26 +81,26 @@ pub fn on_store(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
             <p class={classes!("mn-part", cx.state.region_class(region.id))}>
                 { cx.tr("region-here", [("region", region.id.to_string().into())]) }
             </p>
-            { command_buttons::entries(cx, &command_buttons::on_peer(region, id)) }
-            if is_member { { move_to(cx, id) } }
+            { command_buttons::menu_entries(cx, &command_buttons::peer_commands(region, id)) }
+            if is_member { { render_move_select(cx, id) } }
         </>
     }
 }
 
 /// The list of stores to which a store's peer can move.
-fn move_to(cx: ViewContext<'_>, from: StoreId) -> Html {
+fn render_move_select(cx: ViewContext<'_>, from: StoreId) -> Html {
     let command = commands::MOVE_PEER.on(from);
     if cx.state.availability(command).is_err() {
-        return command_buttons::entry(cx, command);
+        return command_buttons::menu_entry(cx, command);
     }
     let goal = |to| Some((to, cx.state.move_peer(from, to).ok()?));
     let goals: Vec<_> = cx.state.stores().into_iter().filter_map(goal).collect();
-    let words = cx.t("region-move");
+    let label = cx.t("region-move");
     let option = |(to, _): &(StoreId, _)| {
         html! { <option value={to.get().to_string()}>{ to.to_string() }</option> }
     };
     let options: Html = goals.iter().map(option).collect();
-    let chosen = cx.chosen(move |text| {
+    let chosen = cx.on_change(move |text| {
         let is_chosen = |(to, _): &&(StoreId, _)| to.get().to_string() == text;
         match goals.iter().find(is_chosen) {
             Some((_, action)) => Msg::Act(action.clone()),
@@ -106,12 +108,12 @@ fn move_to(cx: ViewContext<'_>, from: StoreId) -> Html {
         }
     });
     let list = html! {
-        <Select id="menu-move-peer" value="" label={words.clone()} onchange={chosen}>
+        <Select id="menu-move-peer" value="" label={label.clone()} onchange={chosen}>
             <option value="">{ "…" }</option>
             { options }
         </Select>
     };
-    item_with(commands::MOVE_PEER.icon, words, list)
+    item_with_control(commands::MOVE_PEER.icon, label, list)
 }
 
 /// The form that asks for the key of a split.
@@ -122,16 +124,16 @@ pub fn split(cx: ViewContext<'_>) -> Html {
     let refused = cx.state.split_at(&cx.state.forms.split_key).err();
     let title = cx.tr("split-title", [("region", region.id.to_string().into())]);
     let content = html! {
-        <form class="dg-body" onsubmit={cx.sent(RegionMsg::Split)} autocomplete="off">
-            <p>{ cx.tr("split-explained", [("range", range(cx, region).into())]) }</p>
+        <form class="dg-body" onsubmit={cx.on_submit(RegionMsg::Split)} autocomplete="off">
+            <p>{ cx.tr("split-explained", [("range", format_key_range(cx, region).into())]) }</p>
             <div class="dg-act">
                 <input type="text" class="in" data-testid="split-key" data-first=""
                     spellcheck="false" autocapitalize="off"
                     placeholder={cx.t("split-key-hint")} aria-label={cx.t("split-key-hint")}
                     value={cx.state.forms.split_key.clone()}
-                    oninput={cx.typed(RegionMsg::TypeKey)} />
+                    oninput={cx.on_input(RegionMsg::TypeKey)} />
                 <button type="submit" class="btn primary" data-testid="split-apply"
-                    aria-disabled={yes(refused.is_some())}>{ cx.t("split-apply") }</button>
+                    aria-disabled={bool_attr(refused.is_some())}>{ cx.t("split-apply") }</button>
             </div>
             if let Some(why) = refused {
                 <p class="cl-error" role="alert" data-testid="split-error">

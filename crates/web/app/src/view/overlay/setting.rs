@@ -4,7 +4,7 @@ use types::settings::{Scope, SettingSpec, Settings};
 use yew::prelude::*;
 
 use crate::{
-    i18n::{Arg, Message, format::grouped, variants},
+    i18n::{Arg, Message, format::group_digits, variants},
     state::{
         decimals::decimals,
         page::Overlay,
@@ -14,14 +14,14 @@ use crate::{
     view::{context::ViewContext, icons::icon, select::Select},
 };
 
-/// All groups with the settings for which `fits` is true. Empty groups are left out.
-pub fn groups(cx: ViewContext<'_>, fits: impl Fn(&SettingSpec) -> bool) -> Html {
+/// All groups with the settings for which `filter` is true. Empty groups are left out.
+pub fn groups(cx: ViewContext<'_>, filter: impl Fn(&SettingSpec) -> bool) -> Html {
     let settings = cx.state.form_settings();
     let settings = settings.unwrap_or_else(|_| cx.state.settings());
     let group = |group: &Group| {
         let specs = group.settings.iter();
-        let specs = specs.filter_map(|name| SettingSpec::named(name).ok());
-        let specs: Vec<_> = specs.filter(|spec| fits(spec)).collect();
+        let specs = specs.filter_map(|name| SettingSpec::by_name(name).ok());
+        let specs: Vec<_> = specs.filter(|spec| filter(spec)).collect();
         if specs.is_empty() {
             return Html::default();
         }
@@ -29,9 +29,9 @@ pub fn groups(cx: ViewContext<'_>, fits: impl Fn(&SettingSpec) -> bool) -> Html 
             <details class="grp" data-testid="group" data-group={group.name}>
                 <summary>
                     { icon("chevron") }<b>{ cx.t(group.title) }</b>
-                    <span>{ cx.say(&summary(group.name, settings)) }</span>
+                    <span>{ cx.format(&group_summary(group.name, settings)) }</span>
                 </summary>
-                { for specs.into_iter().map(|spec| field(cx, spec)) }
+                { for specs.into_iter().map(|spec| render_field(cx, spec)) }
             </details>
         }
     };
@@ -39,10 +39,10 @@ pub fn groups(cx: ViewContext<'_>, fits: impl Fn(&SettingSpec) -> bool) -> Html 
 }
 
 /// A short summary of a group's values.
-fn summary(group: &str, settings: Settings) -> Message {
+fn group_summary(group: &str, settings: Settings) -> Message {
     let range = |key, min: u64, max: u64| {
-        let sentence = Message::new(key).with("min", grouped(min));
-        sentence.with("max", grouped(max))
+        let sentence = Message::new(key).with("min", group_digits(min));
+        sentence.with("max", group_digits(max))
     };
     let count = |count: u64| Arg::Count(count);
     match group {
@@ -62,9 +62,11 @@ fn summary(group: &str, settings: Settings) -> Message {
             range("group-elections-holds", least, 2 * least)
         }
         "log" if settings.dialect().own_compaction => Message::new("group-log-holds-own")
-            .with("bytes", grouped(settings.max_raft_state_bytes)),
+            .with("bytes", group_digits(settings.max_raft_state_bytes)),
         "log" if settings.log_gc_entries == 0 => Message::new("group-log-never"),
-        "log" => Message::new("group-log-holds").with("entries", grouped(settings.log_gc_entries)),
+        "log" => {
+            Message::new("group-log-holds").with("entries", group_digits(settings.log_gc_entries))
+        }
         "regions" if settings.replicas >= settings.stores => {
             Message::new("group-regions-everywhere")
         }
@@ -73,11 +75,11 @@ fn summary(group: &str, settings: Settings) -> Message {
             "seconds",
             decimals(settings.client_timeout_ms as f64 / 1e3, 3),
         ),
-        _ => Message::new("group-run-holds").with("seed", grouped(settings.seed)),
+        _ => Message::new("group-run-holds").with("seed", group_digits(settings.seed)),
     }
 }
 
-fn field(cx: ViewContext<'_>, spec: &'static SettingSpec) -> Html {
+fn render_field(cx: ViewContext<'_>, spec: &'static SettingSpec) -> Html {
     let name = spec.name;
     let unit = match spec.unit() {
         "" => String::new(),
@@ -94,19 +96,20 @@ fn field(cx: ViewContext<'_>, spec: &'static SettingSpec) -> Html {
     html! {
         <label class="setting-field" data-about={key.clone()}>
             <span>
-                { setting(cx, name) }{ in_force(cx, spec) }
-                <small>{ cx.words.attribute(&key, "help") }</small>
+                { setting_label(cx, name) }{ render_current_value(cx, spec) }
+                <small>{ cx.locale.attribute(&key, "help") }</small>
             </span>
             if spec.names().is_empty() {
                 <input type="text" inputmode="numeric" class="in" data-testid={id}
                     value={cx.state.form_text(name)}
-                    oninput={cx.typed(move |text| ClusterMsg::EditSetting(name.to_owned(), text))}
-                    onchange={cx.chosen(apply)} />
+                    oninput={cx.on_input(move |text|
+                        ClusterMsg::EditSetting(name.to_owned(), text))}
+                    onchange={cx.on_change(apply)} />
                 <em>{ unit }</em>
             } else {
                 <Select {id} value={cx.state.form_text(name)}
-                    onchange={cx.chosen(apply)}>
-                    { for spec.names().iter().map(|choice| option(cx, spec, choice)) }
+                    onchange={cx.on_change(apply)}>
+                    { for spec.names().iter().map(|choice| render_option(cx, spec, choice)) }
                 </Select>
             }
         </label>
@@ -114,12 +117,12 @@ fn field(cx: ViewContext<'_>, spec: &'static SettingSpec) -> Html {
 }
 
 /// The label of a setting.
-pub fn setting(cx: ViewContext<'_>, name: &str) -> String {
+pub fn setting_label(cx: ViewContext<'_>, name: &str) -> String {
     cx.t(&format!("settings-{}", name.replace('_', "-")))
 }
 
 /// The label of a setting's value.
-pub fn value(cx: ViewContext<'_>, text: &str) -> String {
+pub fn value_label(cx: ViewContext<'_>, text: &str) -> String {
     match text {
         "off" => cx.t("choice-off"),
         "on" => cx.t("choice-on"),
@@ -134,15 +137,15 @@ pub fn value(cx: ViewContext<'_>, text: &str) -> String {
 }
 
 /// The current value of a live setting while its field shows another one.
-fn in_force(cx: ViewContext<'_>, spec: &SettingSpec) -> Html {
+fn render_current_value(cx: ViewContext<'_>, spec: &SettingSpec) -> Html {
     let settings = cx.state.settings();
-    let now = settings.get(spec.name).map(|value| spec.text(value));
+    let now = settings.get(spec.name).map(|value| spec.format(value));
     let shown = cx.state.forms.settings.text(spec.name, settings);
     let is_live = spec.scope == Scope::Live && cx.state.overlay == Some(Overlay::Settings);
     match now.filter(|now| *now != shown && is_live) {
         Some(now) => html! {
             <em data-testid="in-force" data-setting={spec.name}>
-                { cx.tr("settings-in-force", [("value", value(cx, &now).into())]) }
+                { cx.tr("settings-in-force", [("value", value_label(cx, &now).into())]) }
             </em>
         },
         None => Html::default(),
@@ -150,21 +153,21 @@ fn in_force(cx: ViewContext<'_>, spec: &SettingSpec) -> Html {
 }
 
 /// One of the values of a choice. The value *by preset* also names what the preset selects.
-fn option(cx: ViewContext<'_>, spec: &SettingSpec, choice: &'static str) -> Html {
+fn render_option(cx: ViewContext<'_>, spec: &SettingSpec, choice: &'static str) -> Html {
     let settings = cx.state.form_settings().ok();
     let chosen = settings.filter(|_| choice == "preset");
-    let words = match chosen.map(|settings| of_preset(spec, settings)) {
+    let text = match chosen.map(|settings| is_enabled_by_preset(spec, settings)) {
         Some(is_on) => {
             let key = if is_on { "choice-on" } else { "choice-off" };
             format!("{}: {}", cx.t("choice-preset"), cx.t(key))
         }
-        None => value(cx, choice),
+        None => value_label(cx, choice),
     };
-    html! { <option value={choice}>{ words }</option> }
+    html! { <option value={choice}>{ text }</option> }
 }
 
 /// Whether the preset enables this setting.
-fn of_preset(spec: &SettingSpec, mut settings: Settings) -> bool {
+fn is_enabled_by_preset(spec: &SettingSpec, mut settings: Settings) -> bool {
     // The last choice means "as the preset", which is always valid.
     let _ = spec.set(&mut settings, spec.max());
     let dialect = settings.dialect();
@@ -182,19 +185,19 @@ fn of_preset(spec: &SettingSpec, mut settings: Settings) -> bool {
 }
 
 /// The form's validation error, or a warning about the settings' effect.
-pub fn advice(cx: ViewContext<'_>) -> Html {
+pub fn validation_message(cx: ViewContext<'_>) -> Html {
     match cx.state.form_settings() {
         Ok(settings) => match settings.election_warning() {
             Some(warning) => html! {
                 <p class="cl-warning" role="status" data-testid="dialog-warning">
-                    { cx.say(&variants::election(warning)) }
+                    { cx.format(&variants::describe_election_warning(warning)) }
                 </p>
             },
             None => Html::default(),
         },
         Err(error) => html! {
             <p class="cl-error" role="alert" data-testid="dialog-error">
-                { cx.say(&variants::setting(&error)) }
+                { cx.format(&variants::describe_setting_error(&error)) }
             </p>
         },
     }

@@ -21,11 +21,11 @@ pub fn settings(cx: ViewContext<'_>) -> Html {
     let content = html! {
         <>
             <div class="dg-body">
-                { looks(cx) }
+                { render_appearance(cx) }
                 <h2>{ cx.t("settings-live") }</h2>
                 <p class="mut">{ cx.t("settings-live-explained") }</p>
                 { setting::groups(cx, live) }
-                { setting::advice(cx) }
+                { setting::validation_message(cx) }
             </div>
             <div class="dg-foot">
                 { command_buttons::button(cx, commands::SHORTCUTS.command()) }
@@ -39,17 +39,17 @@ pub fn settings(cx: ViewContext<'_>) -> Html {
 }
 
 /// The settings of the page itself.
-fn looks(cx: ViewContext<'_>) -> Html {
+fn render_appearance(cx: ViewContext<'_>) -> Html {
     let lang = |lang: Lang| Choice {
         id: format!("lang-{}", lang.code()),
-        words: lang.native_name().to_owned(),
-        holds: cx.state.appearance.lang == lang,
+        text: lang.native_name().to_owned(),
+        is_selected: cx.state.appearance.lang == lang,
         msg: Msg::Page(PageMsg::Lang(lang)),
     };
     let theme = |theme: Theme, key: &str| Choice {
         id: format!("theme-{}", theme.name()),
-        words: cx.t(key),
-        holds: cx.state.appearance.theme == theme,
+        text: cx.t(key),
+        is_selected: cx.state.appearance.theme == theme,
         msg: Msg::Page(PageMsg::Theme(theme)),
     };
     let langs = Lang::ALL.into_iter().map(lang).collect();
@@ -58,11 +58,11 @@ fn looks(cx: ViewContext<'_>) -> Html {
         theme(Theme::Light, "theme-light"),
         theme(Theme::Dark, "theme-dark"),
     ];
-    let tick = |id: &'static str, on: bool, words: String, msg: fn(bool) -> PageMsg| {
+    let tick = |id: &'static str, on: bool, text: String, msg: fn(bool) -> PageMsg| {
         html! {
             <label class="tick">
-                <input type="checkbox" data-testid={id} checked={on} onchange={cx.ticked(msg)} />
-                { words }
+                <input type="checkbox" data-testid={id} checked={on} onchange={cx.on_toggle(msg)} />
+                { text }
             </label>
         }
     };

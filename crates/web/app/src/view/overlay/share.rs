@@ -9,7 +9,7 @@ use crate::{
 };
 
 /// The elements of the page that can be saved as pictures, by their ids.
-const PARTS: [&str; 2] = ["stage", "dock"];
+const EXPORTABLE_PARTS: [&str; 2] = ["stage", "dock"];
 
 /// Renders the share link and the embed snippet once they are ready.
 pub fn share(cx: ViewContext<'_>) -> Html {
@@ -19,10 +19,10 @@ pub fn share(cx: ViewContext<'_>) -> Html {
     let content = html! {
         <div class="dg-body">
             <p>{ cx.t("share-text") }</p>
-            if let Some((link, what)) = scene(cx).or_else(|| run(cx)) {
-                { to_copy(cx, "share-link", "primary", link) }
+            if let Some((link, what)) = scene_link(cx).or_else(|| run_link(cx)) {
+                { render_copy_field(cx, "share-link", "primary", link) }
                 <p>{ cx.t("share-html") }</p>
-                { to_copy(cx, "share-html", "", element(cx, &what)) }
+                { render_copy_field(cx, "share-html", "", embed_snippet(cx, &what)) }
             } else {
                 <p class="mut">{ cx.t("why-wait") }</p>
             }
@@ -32,7 +32,7 @@ pub fn share(cx: ViewContext<'_>) -> Html {
             </button>
             <h2>{ cx.t("picture-title") }</h2>
             <div class="dg-pictures">
-                { for PARTS.map(|part| pictures(cx, part)) }
+                { for EXPORTABLE_PARTS.map(|part| render_image_buttons(cx, part)) }
             </div>
         </div>
     };
@@ -44,14 +44,14 @@ fn submission_dialog(cx: ViewContext<'_>) -> Html {
     let content = html! {
         <div class="dg-body">
             <p>{ cx.t("hand-in-text") }</p>
-            { run(cx).map(|(link, _)| to_copy(cx, "share-link", "primary", link)) }
+            { run_link(cx).map(|(link, _)| render_copy_field(cx, "share-link", "primary", link)) }
         </div>
     };
     dialog::frame(cx, "share", cx.t("hand-in"), content)
 }
 
 /// The link to the run from the replay worker, and the matching embed attribute.
-fn run(cx: ViewContext<'_>) -> Option<(String, String)> {
+fn run_link(cx: ViewContext<'_>) -> Option<(String, String)> {
     let link = browser::url_with(cx.state.share.link.as_deref()?)?;
     let attribute = format!("link=\"{link}\"");
     Some((link, attribute))
@@ -59,7 +59,7 @@ fn run(cx: ViewContext<'_>) -> Option<(String, String)> {
 
 /// The link to a moment of a scene, and the matching embed attributes. Unlike a recording, a scene
 /// includes its text and continues past the moment.
-fn scene(cx: ViewContext<'_>) -> Option<(String, String)> {
+fn scene_link(cx: ViewContext<'_>) -> Option<(String, String)> {
     let (scene, at) = cx.state.scene_moment()?;
     let (parameter, attribute) = match at {
         Some(at) => (format!("&at={at}"), format!("at=\"{at}\"")),
@@ -70,9 +70,9 @@ fn scene(cx: ViewContext<'_>) -> Option<(String, String)> {
 }
 
 /// The HTML snippet that embeds the moment in another page.
-fn element(cx: ViewContext<'_>, what: &str) -> String {
+fn embed_snippet(cx: ViewContext<'_>, what: &str) -> String {
     let script = browser::url_with("embed.js").unwrap_or_default();
-    let show = match cx.state.is_about_logs() {
+    let show = match cx.state.is_log_scene() {
         true => " show=\"stage log\"",
         false => "",
     };
@@ -82,8 +82,13 @@ fn element(cx: ViewContext<'_>, what: &str) -> String {
     )
 }
 
-fn to_copy(cx: ViewContext<'_>, id: &'static str, class: &'static str, text: String) -> Html {
-    let (sign, words) = match cx.state.share.copied.as_ref() == Some(&text) {
+fn render_copy_field(
+    cx: ViewContext<'_>,
+    id: &'static str,
+    class: &'static str,
+    text: String,
+) -> Html {
+    let (icon_name, label) = match cx.state.share.copied.as_ref() == Some(&text) {
         true => ("check", "share-copied"),
         false => ("double", "share-copy"),
     };
@@ -93,21 +98,23 @@ fn to_copy(cx: ViewContext<'_>, id: &'static str, class: &'static str, text: Str
                 aria-label={cx.t(id)} />
             <button type="button" class={classes!("btn", class)}
                 onclick={cx.on(PastMsg::Copy(text))}>
-                { icon(sign) }<span role="status">{ cx.t(words) }</span>
+                { icon(icon_name) }<span role="status">{ cx.t(label) }</span>
             </button>
         </div>
     }
 }
 
 /// The image download buttons for a part, if it is currently on the page.
-fn pictures(cx: ViewContext<'_>, part: &'static str) -> Html {
+fn render_image_buttons(cx: ViewContext<'_>, part: &'static str) -> Html {
     match measure::area(part) {
-        Some(_) => html! { <>{ picture(cx, part, "svg") }{ picture(cx, part, "png") }</> },
+        Some(_) => html! {
+            <>{ render_image_button(cx, part, "svg") }{ render_image_button(cx, part, "png") }</>
+        },
         None => Html::default(),
     }
 }
 
-fn picture(cx: ViewContext<'_>, part: &'static str, format: &'static str) -> Html {
+fn render_image_button(cx: ViewContext<'_>, part: &'static str, format: &'static str) -> Html {
     let name = cx.t(match part {
         "stage" => "picture-stage",
         _ => "picture-dock",

@@ -8,7 +8,7 @@ use crate::{
 };
 
 /// Keys that are not command shortcuts.
-const KEYS: [(&str, &str); 10] = [
+const OTHER_KEYS: [(&str, &str); 10] = [
     ("← →", "key-present-steps"),
     ("1 … 9", "key-pick"),
     ("Alt ← →", "key-region"),
@@ -23,23 +23,23 @@ const KEYS: [(&str, &str); 10] = [
 
 /// The list, and a description of the stage as text.
 pub fn shortcuts(cx: ViewContext<'_>) -> Html {
-    let line = |(key, words): (&'static str, String)| {
-        html! { <div><dt><kbd>{ key }</kbd></dt><dd>{ words }</dd></div> }
+    let line = |(key, text): (&'static str, String)| {
+        html! { <div><dt><kbd>{ key }</kbd></dt><dd>{ text }</dd></div> }
     };
     let commands = cx.state.commands(cx.state.selected.as_slice());
     let offers = commands.iter().map(|command| cx.state.command(*command));
     let commands = offers
         .filter(|offer| !offer.shortcut.is_empty())
         .map(|offer| line((offer.shortcut, cx.t(offer.label))));
-    let others = KEYS
+    let others = OTHER_KEYS
         .into_iter()
-        .map(|(key, words)| line((key, cx.t(words))));
+        .map(|(key, text)| line((key, cx.t(text))));
     let letters = cx.state.appearance.letters;
     let content = html! {
         <div class="dg-body">
             <label class="tick">
                 <input type="checkbox" data-testid="letters" checked={letters}
-                    onchange={cx.ticked(PageMsg::Letters)} />
+                    onchange={cx.on_toggle(PageMsg::Letters)} />
                 { cx.t("key-letters") }
             </label>
             <dl class="keys">{ for commands.chain(others) }</dl>

@@ -18,7 +18,7 @@ use crate::{
 pub fn menu(cx: ViewContext<'_>) -> Html {
     let entries = |commands: &[&'static Definition]| {
         let commands: Vec<Command> = commands.iter().map(|one| one.command()).collect();
-        command_buttons::entries(cx, &commands)
+        command_buttons::menu_entries(cx, &commands)
     };
     html! {
         <div class="menu hang" role="dialog" data-testid="menu" aria-label={cx.t("until-menu")}>
@@ -26,13 +26,13 @@ pub fn menu(cx: ViewContext<'_>) -> Html {
             <hr />
             { entries(commands::BACK_TO) }
             <hr />
-            { any_event(cx) }
+            { render_custom_event(cx) }
         </div>
     }
 }
 
 /// The row for a custom event: a store, an event type, and a message kind or number.
-fn any_event(cx: ViewContext<'_>) -> Html {
+fn render_custom_event(cx: ViewContext<'_>) -> Html {
     let until = cx.state.until;
     let events = cx.state.until_events();
     let is_chosen = |(_, event): &&(&str, UntilEvent)| {
@@ -54,20 +54,22 @@ fn any_event(cx: ViewContext<'_>) -> Html {
         Until { event, ..until }
     };
     let wanted = cx.state.chosen_until();
-    let go = |id: &'static str, sign, msg, is_closed| {
-        let words = cx.t(id);
+    let go = |id: &'static str, icon_name, msg, is_disabled| {
+        let label = cx.t(id);
         html! {
-            <button type="button" class="ib sm" data-testid={id} title={words.clone()}
-                aria-label={words} disabled={is_closed} onclick={cx.on(msg)}>{ icon(sign) }</button>
+            <button type="button" class="ib sm" data-testid={id} title={label.clone()}
+                aria-label={label} disabled={is_disabled}
+                onclick={cx.on(msg)}>{ icon(icon_name) }</button>
         }
     };
     let is_over = cx.state.past.is_none() && !cx.state.can_happen(wanted);
     html! {
         <div class="mn-until">
-            { list(cx, "until-store", "heading-store", store.unwrap_or_default(), stores,
+            { render_select(cx, "until-store", "heading-store", store.unwrap_or_default(), stores,
                 choose_store) }
-            { list(cx, "until-event", "until-menu", chosen.to_owned(), names, choose_event) }
-            { detail(cx, chosen, until) }
+            { render_select(cx, "until-event", "until-menu", chosen.to_owned(), names,
+                choose_event) }
+            { render_event_argument(cx, chosen, until) }
             { go("until-last", "earlier", TimeMsg::Last(wanted), false) }
             { go("until-next", "play", TimeMsg::Until(wanted), is_over) }
         </div>
@@ -75,7 +77,7 @@ fn any_event(cx: ViewContext<'_>) -> Html {
 }
 
 /// The kind of the message, the term or the index. `label` is the locale key of the event.
-fn detail(cx: ViewContext<'_>, label: &str, until: Until) -> Html {
+fn render_event_argument(cx: ViewContext<'_>, label: &str, until: Until) -> Html {
     let message = |kind: MessageKind, event: fn(MessageKind) -> UntilEvent| {
         let names = MessageKind::ALL.map(|kind| {
             let name = cx.t(variants::message_key(kind));
@@ -88,7 +90,7 @@ fn detail(cx: ViewContext<'_>, label: &str, until: Until) -> Html {
             let event = event(chosen.unwrap_or(kind));
             Until { event, ..until }
         };
-        list(
+        render_select(
             cx,
             "until-message",
             label,
@@ -107,7 +109,7 @@ fn detail(cx: ViewContext<'_>, label: &str, until: Until) -> Html {
         html! {
             <input type="number" class="in" min="1" data-testid="until-number"
                 aria-label={cx.t(label)} value={shown.unwrap_or_default()}
-                oninput={cx.typed(choose)} />
+                oninput={cx.on_input(choose)} />
         }
     };
     match until.event {
@@ -121,7 +123,7 @@ fn detail(cx: ViewContext<'_>, label: &str, until: Until) -> Html {
     }
 }
 
-fn list(
+fn render_select(
     cx: ViewContext<'_>,
     id: &'static str,
     label: &str,
@@ -129,10 +131,14 @@ fn list(
     options: impl IntoIterator<Item = (String, String)>,
     choose: impl Fn(String) -> Until + 'static,
 ) -> Html {
-    let option = |(value, words): (String, String)| html! { <option {value}>{ words }</option> };
+    let option = |(value, description): (String, String)| {
+        html! {
+            <option {value}>{ description }</option>
+        }
+    };
     html! {
         <Select {id} {value} label={cx.t(label)}
-            onchange={cx.chosen(move |text| TimeMsg::ChooseUntil(choose(text)))}>
+            onchange={cx.on_change(move |text| TimeMsg::ChooseUntil(choose(text)))}>
             { for options.into_iter().map(option) }
         </Select>
     }

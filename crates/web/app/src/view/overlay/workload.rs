@@ -28,7 +28,7 @@ pub fn workload(cx: ViewContext<'_>) -> Html {
             <label>
                 { cx.t(LABELS[nth]) }
                 <Select id={LABELS[nth]} value={parameter.get(cx.state.dock.workload).to_string()}
-                    onchange={cx.chosen(move |text| DockMsg::Workload(nth, text))}>
+                    onchange={cx.on_change(move |text| DockMsg::Workload(nth, text))}>
                     { for parameter.choices.iter().map(option) }
                 </Select>
             </label>
@@ -37,7 +37,7 @@ pub fn workload(cx: ViewContext<'_>) -> Html {
     let done = cx.state.frame.as_ref().map_or(0, |frame| frame.load.done);
     let start = Msg::Run(commands::START_WORKLOAD.command());
     let content = html! {
-        <form class="dg-body wk" onsubmit={cx.sent(start)}>
+        <form class="dg-body wk" onsubmit={cx.on_submit(start)}>
             <p>{ cx.t("workload-explained") }</p>
             { for WORKLOAD_PARAMETERS.iter().enumerate().map(field) }
             <div class="dg-act">

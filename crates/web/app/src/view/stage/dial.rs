@@ -2,7 +2,7 @@
 //! election timer.
 
 use types::{
-    frame::{Life, StoreFrame},
+    frame::{ProcessStatus, StoreFrame},
     id::StoreId,
     raft::Role,
 };
@@ -21,17 +21,17 @@ pub fn dial(cx: ViewContext<'_>, id: StoreId, store: Option<&StoreFrame>, scale:
         <svg class="dial" viewBox="-66 -66 132 132" width={size.clone()} height={size}
             aria-hidden="true">
             if selected { <circle r="52.5" class="d-sel" /> }
-            if cx.state.mark_of(id).is_some() { <circle r="56" class="d-mark" /> }
+            if cx.state.store_mark(id).is_some() { <circle r="56" class="d-mark" /> }
             <circle r="48" class="d-bg" />
-            { ring(id, store) }
-            { core(store) }
-            { votes(cx, store) }
-            { badge(cx.state.process_state(id).as_ref()) }
+            { render_ring(id, store) }
+            { render_core(store) }
+            { render_votes(cx, store) }
+            { render_badge(cx.state.process_state(id).as_ref()) }
         </svg>
     }
 }
 
-fn ring(id: StoreId, store: Option<&StoreFrame>) -> Html {
+fn render_ring(id: StoreId, store: Option<&StoreFrame>) -> Html {
     let Some(store) = store else {
         return html! { <circle r="43" class="d-dead" /> };
     };
@@ -39,33 +39,41 @@ fn ring(id: StoreId, store: Option<&StoreFrame>) -> Html {
         return html! { <circle r="43" class="d-none" /> };
     }
     match (&store.life, store.role) {
-        (Life::Starting, _) => html! {
+        (ProcessStatus::Starting, _) => html! {
             <><circle r="43" class="d-idle" /><circle r="43" class="d-load" /></>
         },
-        (Life::Crashed | Life::Stopped(_), _) => html! { <circle r="43" class="d-dead" /> },
-        (Life::Up | Life::Late | Life::Paused, Role::Leader) => {
+        (ProcessStatus::Crashed | ProcessStatus::Stopped(_), _) => html! {
+            <circle r="43" class="d-dead" />
+        },
+        (ProcessStatus::Up | ProcessStatus::Late | ProcessStatus::Paused, Role::Leader) => {
             html! { <circle r="43" class="d-hb" /> }
         }
-        (Life::Up | Life::Late | Life::Paused, _) if store.timer.is_some() => html! {
-            <>
-                <circle r="43" class="d-track" />
-                // The painter rotates these arcs. First one half of the ring turns into view on the
-                // right, then the other half on the left.
-                <svg x="0" y="-48" width="48" height="96" viewBox="0 -48 48 96">
-                    <path id={format!("arc-a-{}", id.get())} d="M0 43A43 43 0 0 1 0 -43" />
-                </svg>
-                <svg x="-48" y="-48" width="48" height="96" viewBox="-48 -48 48 96">
-                    <path id={format!("arc-b-{}", id.get())} d="M0 -43A43 43 0 0 1 0 43" />
-                </svg>
-                <circle r="3.6" cy="-43" id={format!("head-{}", id.get())} />
-                <path d="M0 -48.5V-38" class="d-zero" />
-            </>
+        (ProcessStatus::Up | ProcessStatus::Late | ProcessStatus::Paused, _)
+            if store.timer.is_some() =>
+        {
+            html! {
+                <>
+                    <circle r="43" class="d-track" />
+                    // The painter rotates these arcs. First one half of the ring turns into view on the
+                    // right, then the other half on the left.
+                    <svg x="0" y="-48" width="48" height="96" viewBox="0 -48 48 96">
+                        <path id={format!("arc-a-{}", id.get())} d="M0 43A43 43 0 0 1 0 -43" />
+                    </svg>
+                    <svg x="-48" y="-48" width="48" height="96" viewBox="-48 -48 48 96">
+                        <path id={format!("arc-b-{}", id.get())} d="M0 -43A43 43 0 0 1 0 43" />
+                    </svg>
+                    <circle r="3.6" cy="-43" id={format!("head-{}", id.get())} />
+                    <path d="M0 -48.5V-38" class="d-zero" />
+                </>
+            }
+        }
+        (ProcessStatus::Up | ProcessStatus::Late | ProcessStatus::Paused, _) => html! {
+            <circle r="43" class="d-track" />
         },
-        (Life::Up | Life::Late | Life::Paused, _) => html! { <circle r="43" class="d-track" /> },
     }
 }
 
-fn core(store: Option<&StoreFrame>) -> Html {
+fn render_core(store: Option<&StoreFrame>) -> Html {
     let Some(store) = store.filter(|store| store.incarnation.get() > 0 && store.peer.is_some())
     else {
         return html! {
@@ -78,9 +86,11 @@ fn core(store: Option<&StoreFrame>) -> Html {
     let classes = classes!("core", term_class(store.term), dead);
     let term = store.term.get();
     let (role, shape, y) = match store.role {
-        Role::Leader if dead.is_none() => ("role-leader", leader(), "12"),
-        Role::Candidate if dead.is_none() => ("role-candidate", candidate(term), "6.5"),
-        Role::PreCandidate if dead.is_none() => ("role-pre-candidate", pre_candidate(), "6.5"),
+        Role::Leader if dead.is_none() => ("role-leader", leader_shape(), "12"),
+        Role::Candidate if dead.is_none() => ("role-candidate", candidate_shape(term), "6.5"),
+        Role::PreCandidate if dead.is_none() => {
+            ("role-pre-candidate", pre_candidate_shape(), "6.5")
+        }
         Role::Follower if is_learner(store) => (
             "role-learner",
             html! { <rect x="-29" y="-29" width="58" height="58" rx="7" class="c-ring" /> },
@@ -100,7 +110,7 @@ fn core(store: Option<&StoreFrame>) -> Html {
     }
 }
 
-fn leader() -> Html {
+fn leader_shape() -> Html {
     html! {
         <>
             <polygon class="c-solid"
@@ -110,7 +120,7 @@ fn leader() -> Html {
     }
 }
 
-fn candidate(term: u64) -> Html {
+fn candidate_shape(term: u64) -> Html {
     html! {
         <>
             <polygon points="0,-39 39,0 0,39 -39,0" class="c-cand"
@@ -120,17 +130,17 @@ fn candidate(term: u64) -> Html {
     }
 }
 
-fn pre_candidate() -> Html {
+fn pre_candidate_shape() -> Html {
     html! { <polygon points="0,-38 38,0 0,38 -38,0" class="c-pre" /> }
 }
 
 /// The votes of a candidate, or those that it could get, as one dot for each store.
-fn votes(cx: ViewContext<'_>, store: Option<&StoreFrame>) -> Html {
-    let asks = |store: &&StoreFrame| match store.role {
+fn render_votes(cx: ViewContext<'_>, store: Option<&StoreFrame>) -> Html {
+    let is_campaigning = |store: &&StoreFrame| match store.role {
         Role::PreCandidate | Role::Candidate => is_alive(&store.life),
         Role::Follower | Role::Leader => false,
     };
-    let Some(store) = store.filter(asks) else {
+    let Some(store) = store.filter(is_campaigning) else {
         return Html::default();
     };
     let voters = cx.state.voters_seen_by(store);
@@ -164,13 +174,13 @@ pub fn is_partitioned(cx: ViewContext<'_>, a: StoreId, b: StoreId) -> bool {
     cx.state.cut().len() > 1 && side(a) != side(b)
 }
 
-fn badge(life: Option<&Life>) -> Html {
+fn render_badge(life: Option<&ProcessStatus>) -> Html {
     let (class, icon) = match life {
-        Some(Life::Crashed) => ("badge b-crash", "power"),
-        Some(Life::Stopped(_)) => ("badge b-crash", "warn"),
-        Some(Life::Late) => ("badge b-late", "hourglass"),
-        Some(Life::Paused) => ("badge b-late", "pause"),
-        Some(Life::Starting | Life::Up) | None => return Html::default(),
+        Some(ProcessStatus::Crashed) => ("badge b-crash", "power"),
+        Some(ProcessStatus::Stopped(_)) => ("badge b-crash", "warn"),
+        Some(ProcessStatus::Late) => ("badge b-late", "hourglass"),
+        Some(ProcessStatus::Paused) => ("badge b-late", "pause"),
+        Some(ProcessStatus::Starting | ProcessStatus::Up) | None => return Html::default(),
     };
     html! {
         <g transform="translate(33,33)" class={class}>

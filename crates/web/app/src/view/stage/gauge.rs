@@ -10,21 +10,21 @@ use crate::{
         geometry::{Geometry, Point},
     },
     view::{
-        context::{ViewContext, term_class, yes},
+        context::{ViewContext, bool_attr, term_class},
         stage::joint,
     },
 };
 
 /// The smallest scale at which the gauge is legible.
-pub const SIZE_MIN: f64 = 0.55;
+pub const MIN_SCALE: f64 = 0.55;
 
 /// The background of the commit gauge. It covers the links that cross the center, but not their
 /// messages.
-pub fn ground(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
+pub fn background(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     if cx.state.window.small || cx.state.setup.embed || cx.state.joint_progress().is_some() {
         return Html::default();
     }
-    let (at, size) = (geometry.center, size(geometry));
+    let (at, size) = (geometry.center, gauge_scale(geometry));
     let reach = (cx.state.voting_stores().len() as f64 * 12.5 + 7.5).max(44.0);
     html! {
         <ellipse class="q-ground" cx={px(at.x)} cy={px(at.y - 2.0 * size)} rx={px(reach * size)}
@@ -40,7 +40,7 @@ pub fn gauge(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     }
     let at = geometry.center;
     if cx.state.frame.is_none() {
-        return loading(cx, at);
+        return render_loading(cx, at);
     }
     if let Some(progress) = cx.state.joint_progress() {
         return joint::gauge(cx, geometry, &progress);
@@ -48,17 +48,17 @@ pub fn gauge(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     let commit = cx.state.commit();
     let members = cx.state.voting_stores();
     let middle = (members.len() as f64 - 1.0) / 2.0;
-    let size = size(geometry);
+    let size = gauge_scale(geometry);
     let term = cx.state.leader().map_or(Term::ZERO, |leader| leader.term);
     let pip = |(place, id): (usize, StoreId)| {
         let x = (place as f64 - middle) * 25.0;
         // A member's store may be gone, or may not exist yet.
         let store = cx.state.store(id);
-        let holds = store.is_some_and(|store| cx.state.holds_commit(store));
+        let holds = store.is_some_and(|store| cx.state.has_all_committed(store));
         let class = if holds { "q-p ok" } else { "q-p" };
         html! {
             <g class={term_class(term)} data-testid="pip" data-store={id.get().to_string()}
-                data-holds={yes(holds)} transform={format!("translate({} 24)", px(x))}>
+                data-holds={bool_attr(holds)} transform={format!("translate({} 24)", px(x))}>
                 <circle r="9.5" class={class} />
                 <text class={if holds { "q-i ok" } else { "q-i" }} y="4">{ id.get() }</text>
             </g>
@@ -82,11 +82,11 @@ pub fn gauge(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
 }
 
 /// The scale of the gauge. In a flat ring it would touch the dials.
-pub fn size(geometry: &Geometry) -> f64 {
-    (geometry.radius.y / 92.0).clamp(SIZE_MIN, 1.0)
+pub fn gauge_scale(geometry: &Geometry) -> f64 {
+    (geometry.radius.y / 92.0).clamp(MIN_SCALE, 1.0)
 }
 
-fn loading(cx: ViewContext<'_>, at: Point) -> Html {
+fn render_loading(cx: ViewContext<'_>, at: Point) -> Html {
     let key = match cx.state.phase {
         Phase::Booting | Phase::Opening | Phase::Open => "gauge-starting",
         _ => return Html::default(),

@@ -1,7 +1,7 @@
 //! The texts and tools above the stage: the region, the tools, the labels of islands, the legend.
 
 use types::{
-    frame::{Life, MessageFrame},
+    frame::{MessageFrame, ProcessStatus},
     id::StoreId,
     permission::Permission,
     raft::{MessageKind, Preset, Role},
@@ -20,10 +20,10 @@ use crate::{
     update::{Msg, NetworkMsg},
     view::{
         command_buttons,
-        context::{ViewContext, yes},
+        context::{ViewContext, bool_attr},
         explanation,
         icons::{icon, role_icon},
-        ruler::range,
+        ruler::format_key_range,
         stage::joint,
     },
 };
@@ -47,11 +47,11 @@ pub fn title(cx: ViewContext<'_>) -> Html {
         // A lesson has its own instructions, and a recording may show an exception to the rule.
         return match cx.state.shows_lesson() || cx.state.shows_recording() {
             true => Html::default(),
-            false => rule(cx),
+            false => render_quorum_caption(cx),
         };
     }
     let region = &frame.region;
-    let keys = range(cx, region);
+    let keys = format_key_range(cx, region);
     html! {
         <div class="head-title">
             <span class={classes!("head-r", cx.state.region_class(region.id))}>
@@ -69,7 +69,7 @@ pub fn title(cx: ViewContext<'_>) -> Html {
 }
 
 /// The caption that explains the stage when there is only one region.
-fn rule(cx: ViewContext<'_>) -> Html {
+fn render_quorum_caption(cx: ViewContext<'_>) -> Html {
     let (title, more) = match cx.state.leader() {
         Some(_) => ("stage-writes", "stage-writes-more"),
         None => ("stage-waits", "stage-waits-more"),
@@ -89,7 +89,9 @@ fn small_title(cx: ViewContext<'_>) -> Html {
     let commit = cx.state.commit();
     let voters = cx.state.voting_stores();
     let voters = voters.iter().filter_map(|store| cx.state.store(*store));
-    let holders = voters.filter(|store| cx.state.holds_commit(store)).count();
+    let holders = voters
+        .filter(|store| cx.state.has_all_committed(store))
+        .count();
     if cx.state.cut().len() > 1 {
         return Html::default();
     }
@@ -114,11 +116,12 @@ pub fn tools(cx: ViewContext<'_>) -> Html {
     html! {
         <div class="head-tools" role="toolbar" aria-label={cx.t("tools-label")}>
             if cx.state.setup.options.allows(Permission::Partition) {
-                { command_buttons::tool(cx, commands::SELECT.command(), on(Tool::Select)) }
-                { command_buttons::tool(cx, commands::PARTITION.command(), on(Tool::Partition)) }
-                { command_buttons::tool(cx, commands::HEAL.command(), false) }
+                { command_buttons::tool_button(cx, commands::SELECT.command(), on(Tool::Select)) }
+                { command_buttons::tool_button(cx, commands::PARTITION.command(),
+                    on(Tool::Partition)) }
+                { command_buttons::tool_button(cx, commands::HEAL.command(), false) }
             }
-            { command_buttons::tool(cx, commands::ADD_STORE.command(), false) }
+            { command_buttons::tool_button(cx, commands::ADD_STORE.command(), false) }
         </div>
     }
 }
@@ -134,9 +137,9 @@ pub fn on_click(cx: ViewContext<'_>, msg: impl Into<Msg>) -> Callback<MouseEvent
 
 /// The voters on wiped stores, each beside the store that replaced it. They still count in every
 /// quorum.
-pub fn gone(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
+pub fn wiped_voters(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     let mark = |store: StoreId| {
-        let at = geometry.place(cx.state.ring.place_of(store)?)?.at;
+        let at = geometry.place(cx.state.ring.successor_of(store)?)?.at;
         let off = 44.0 * geometry.dial;
         Some(html! {
             <span class="gone" key={store.get()} data-testid="gone-voter"
@@ -172,13 +175,13 @@ pub fn islands(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     });
     html! {
         <>
-            { for geometry.islands.iter().enumerate().map(|(at, one)| island(cx, at, one)) }
+            { for geometry.islands.iter().enumerate().map(|(at, one)| render_island(cx, at, one)) }
             { heal }
         </>
     }
 }
 
-fn island(cx: ViewContext<'_>, at: usize, island: &Island) -> Html {
+fn render_island(cx: ViewContext<'_>, at: usize, island: &Island) -> Html {
     let quorum = cx.state.has_quorum(&island.stores);
     let names: Vec<String> = island.stores.iter().map(ToString::to_string).collect();
     let numbers: Vec<String> = island
@@ -199,18 +202,18 @@ fn island(cx: ViewContext<'_>, at: usize, island: &Island) -> Html {
     };
     html! {
         <div class={class} data-testid="island" data-stores={numbers.join(" ")}
-            data-quorum={yes(quorum)} title={names.join(" ")}
+            data-quorum={bool_attr(quorum)} title={names.join(" ")}
             style={format!("left:{}px;top:{}px;max-width:{}px", px(island.x + island.width / 2.0),
                 px(island.y), px(island.width))}>
             // If there is little space, the names are cut off first.
-            if cx.state.is_stage_small() { <b>{ fate(cx, &island.stores) }</b> }
+            if cx.state.is_stage_small() { <b>{ quorum_status(cx, &island.stores) }</b> }
             <span>{ title }</span>
-            if !cx.state.is_stage_small() { <b>{ fate(cx, &island.stores) }</b> }
+            if !cx.state.is_stage_small() { <b>{ quorum_status(cx, &island.stores) }</b> }
         </div>
     }
 }
 
-pub(super) fn fate(cx: ViewContext<'_>, stores: &[StoreId]) -> String {
+pub(super) fn quorum_status(cx: ViewContext<'_>, stores: &[StoreId]) -> String {
     let quorum = cx.state.has_quorum(stores);
     if cx.state.is_stage_small() {
         return cx.t(if quorum {
@@ -259,13 +262,13 @@ pub fn legend(cx: ViewContext<'_>) -> Html {
                 .count()
         })
     };
-    let kind = |class: &'static str, sign: &'static str, kinds: &[MessageKind]| {
+    let kind = |class: &'static str, icon_name: &'static str, kinds: &[MessageKind]| {
         html! {
             <span>
                 <svg class={classes!("ln", class)} width="20" height="8" aria-hidden="true">
                     <path d="M1 4H19" />
                 </svg>
-                { icon(sign) }{ explanation::term(cx, variants::message_key(kinds[0])) }
+                { icon(icon_name) }{ explanation::term(cx, variants::message_key(kinds[0])) }
                 if is_detailed { <em>{ count(kinds) }</em> }
             </span>
         }
@@ -277,7 +280,12 @@ pub fn legend(cx: ViewContext<'_>) -> Html {
     let stores = cx.state.frame.iter().flat_map(|frame| &frame.stores);
     let has_learners = stores.clone().any(is_learner);
     let down = stores
-        .filter(|store| matches!(store.life, Life::Crashed | Life::Stopped(_)))
+        .filter(|store| {
+            matches!(
+                store.life,
+                ProcessStatus::Crashed | ProcessStatus::Stopped(_)
+            )
+        })
         .count();
     html! {
         <div class="head-legend">
@@ -297,7 +305,7 @@ pub fn legend(cx: ViewContext<'_>) -> Html {
                 { kind("l-snapshot", "snapshot", &[MessageKind::Snapshot]) }
             </div>
             <div class="lgd roles">
-                { others(cx) }
+                { render_other_regions(cx) }
                 { role(Role::Leader) }{ role(Role::Follower) }{ role(Role::Candidate) }
                 if has_learners {
                     <span>{ icon("r-learner") }{ explanation::term(cx, "role-learner") }</span>
@@ -310,7 +318,7 @@ pub fn legend(cx: ViewContext<'_>) -> Html {
 }
 
 /// How many messages of other regions are in flight.
-fn others(cx: ViewContext<'_>) -> Html {
+fn render_other_regions(cx: ViewContext<'_>) -> Html {
     let Some(frame) = cx
         .state
         .frame

@@ -15,16 +15,16 @@ use crate::{
     },
     update::{Msg, NetworkMsg, RegionMsg},
     view::{
-        context::{ViewContext, term_class, yes},
+        context::{ViewContext, bool_attr, term_class},
         explanation,
         stage::{gauge, header::on_click},
     },
 };
 
 /// The names of the two groups.
-const NAMES: [&str; 2] = ["joint-old", "joint-new"];
+const VOTER_SET_KEYS: [&str; 2] = ["joint-old", "joint-new"];
 
-fn names(stores: impl Iterator<Item = StoreId>) -> String {
+fn join_store_names(stores: impl Iterator<Item = StoreId>) -> String {
     let names: Vec<String> = stores.map(|store| store.to_string()).collect();
     names.join(" ")
 }
@@ -61,8 +61,8 @@ pub fn bands(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
         html! { <path class={classes!("band", class)} d={parts} stroke-width={px(width)} /> }
     };
     html! {
-        <g data-testid="voters" data-old={names(joint.old.iter().copied())}
-            data-new={names(joint.new.iter().copied())}>
+        <g data-testid="voters" data-old={join_store_names(joint.old.iter().copied())}
+            data-new={join_store_names(joint.new.iter().copied())}>
             { band("is-new", &joint.new, 126.0 * geometry.dial) }
             { band("is-old", &joint.old, 108.0 * geometry.dial) }
         </g>
@@ -71,29 +71,32 @@ pub fn bands(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
 
 /// In which of the two groups a store is: by the user's choice, or else by the configuration that
 /// the store has applied.
-pub fn voter(cx: ViewContext<'_>, store: StoreId) -> Option<String> {
+pub fn voter_set_label(cx: ViewContext<'_>, store: StoreId) -> Option<String> {
     let joint = match cx.state.partition.tool {
         Tool::Voters => cx.state.shown_voters()?,
         Tool::Select | Tool::Partition => store_state::joint(cx.state.store(store)?)?.clone(),
     };
     let is_in = [joint.old, joint.new].map(|voters| voters.contains(&store));
-    let names = NAMES.into_iter().zip(is_in).filter(|(_, is_in)| *is_in);
+    let names = VOTER_SET_KEYS
+        .into_iter()
+        .zip(is_in)
+        .filter(|(_, is_in)| *is_in);
     let names: Vec<String> = names.map(|(name, _)| cx.t(name)).collect();
     (!names.is_empty()).then(|| names.join(" + "))
 }
 
 /// Which majority an entry lacks: that of the old voters, of the new ones, or both.
-pub fn lacks(cx: ViewContext<'_>, lacks: (bool, bool)) -> Option<String> {
+pub fn missing_majority_label(cx: ViewContext<'_>, lacks: (bool, bool)) -> Option<String> {
     let key = match lacks {
         (true, true) => "joint-both",
-        (true, false) => NAMES[0],
-        (false, true) => NAMES[1],
+        (true, false) => VOTER_SET_KEYS[0],
+        (false, true) => VOTER_SET_KEYS[1],
         (false, false) => return None,
     };
     Some(cx.t(key))
 }
 
-fn subject(cx: ViewContext<'_>, of: JointSubject, entry: &str, election: &str) -> String {
+fn subject_label(cx: ViewContext<'_>, of: JointSubject, entry: &str, election: &str) -> String {
     match of {
         JointSubject::Entry(index) => cx.tr(entry, [("index", index.to_string().into())]),
         JointSubject::Election(store) => cx.tr(election, [("store", store.to_string().into())]),
@@ -104,7 +107,7 @@ fn subject(cx: ViewContext<'_>, of: JointSubject, entry: &str, election: &str) -
 pub fn title(cx: ViewContext<'_>) -> Option<Html> {
     let progress = cx.state.joint_progress()?;
     let need = |set: &VoterSet| (set.voters.len() / 2 + 1).to_string().into();
-    let of = |set: &VoterSet| names(set.voters.iter().map(|(store, _)| *store)).into();
+    let of = |set: &VoterSet| join_store_names(set.voters.iter().map(|(store, _)| *store)).into();
     let [old, new] = &progress.sets;
     let more = [
         ("needold", need(old)),
@@ -115,14 +118,16 @@ pub fn title(cx: ViewContext<'_>) -> Option<Html> {
     Some(html! {
         <div class="head-title is-caption">
             <div>
-                <b>{ subject(cx, progress.of, "joint-entry-needs", "joint-election-needs") }</b>
+                <b>
+                    { subject_label(cx, progress.of, "joint-entry-needs", "joint-election-needs") }
+                </b>
                 <span>{ cx.tr("joint-needs-more", more) }</span>
             </div>
         </div>
     })
 }
 
-fn missing(cx: ViewContext<'_>, set: &VoterSet) -> String {
+fn missing_votes_label(cx: ViewContext<'_>, set: &VoterSet) -> String {
     match set.missing() {
         0 => cx.t("joint-enough"),
         missing => cx.tr("joint-missing", [("count", missing.into())]),
@@ -135,14 +140,14 @@ pub fn small_title(cx: ViewContext<'_>, progress: &JointProgress) -> Html {
         html! {
             <em class={classes!("j-row", (set.missing() == 0).then_some("ok"))}>
                 { cx.t(name) }{ format!(" {}/{} · ", set.count(), set.voters.len()) }
-                { missing(cx, set) }
+                { missing_votes_label(cx, set) }
             </em>
         }
     };
     html! {
         <div class="mo-head" data-testid="joint">
-            <span>{ subject(cx, progress.of, "joint-entry-on", "joint-votes-for") }</span>
-            { for progress.sets.iter().zip(NAMES).map(row) }
+            <span>{ subject_label(cx, progress.of, "joint-entry-on", "joint-votes-for") }</span>
+            { for progress.sets.iter().zip(VOTER_SET_KEYS).map(row) }
         </div>
     }
 }
@@ -163,14 +168,14 @@ fn fitting_size(geometry: &Geometry, pill_width: f64) -> f64 {
         (left > radius && above < radius).then(|| left - (radius * radius - above * above).sqrt())
     });
     let gap = gaps.fold(f64::INFINITY, f64::min);
-    ((gap - LABEL_WIDTH) / (pill_width / 2.0 + 8.0)).max(gauge::SIZE_MIN)
+    ((gap - LABEL_WIDTH) / (pill_width / 2.0 + 8.0)).max(gauge::MIN_SCALE)
 }
 
 /// Which of the old and of the new voters have the entry, or voted for the candidate.
 pub fn gauge(cx: ViewContext<'_>, geometry: &Geometry, progress: &JointProgress) -> Html {
     let at = geometry.center;
     let widest = progress.sets.iter().map(pill_width).fold(0.0, f64::max);
-    let size = gauge::size(geometry).min(fitting_size(geometry, widest));
+    let size = gauge::gauge_scale(geometry).min(fitting_size(geometry, widest));
     let term = match progress.of {
         JointSubject::Entry(_) => cx.state.leader(),
         JointSubject::Election(store) => cx.state.store(store),
@@ -185,7 +190,7 @@ pub fn gauge(cx: ViewContext<'_>, geometry: &Geometry, progress: &JointProgress)
             let ok = has.then_some("ok");
             html! {
                 <g data-testid="joint-pip" data-set={name} data-store={store.get().to_string()}
-                    data-holds={yes(*has)}>
+                    data-holds={bool_attr(*has)}>
                     <circle class={classes!("q-p", ok)} cx={x.clone()} r="9.5" />
                     <text class={classes!("q-i", ok)} {x} y="4">{ store.get() }</text>
                 </g>
@@ -198,7 +203,7 @@ pub fn gauge(cx: ViewContext<'_>, geometry: &Geometry, progress: &JointProgress)
                 <text class="j-n" x={px(-width / 2.0 - 8.0)} y="4.5">{ cx.t(name) }</text>
                 { for set.voters.iter().enumerate().map(pip) }
                 <text class={classes!("j-r", ok)} x={px(width / 2.0 + 8.0)} y="4.5">
-                    { missing(cx, set) }
+                    { missing_votes_label(cx, set) }
                 </text>
             </g>
         }
@@ -209,9 +214,9 @@ pub fn gauge(cx: ViewContext<'_>, geometry: &Geometry, progress: &JointProgress)
             transform={format!("translate({} {}) scale({})", px(at.x), px(at.y),
                 decimals(size, 2))}>
             <text class="q-k" y="-36">
-                { subject(cx, progress.of, "joint-entry-on", "joint-votes-for") }
+                { subject_label(cx, progress.of, "joint-entry-on", "joint-votes-for") }
             </text>
-            { for progress.sets.iter().zip(NAMES).enumerate().map(row) }
+            { for progress.sets.iter().zip(VOTER_SET_KEYS).enumerate().map(row) }
         </g>
     }
 }
@@ -221,13 +226,13 @@ pub fn preview(cx: ViewContext<'_>) -> Html {
     let Some(joint) = cx.state.shown_voters() else {
         return Html::default();
     };
-    let refused = cx.state.voters_changed().err();
+    let refused = cx.state.change_voters_action().err();
     let without = |from: &[StoreId], others: &[StoreId]| {
-        names(from.iter().copied().filter(|store| !others.contains(store)))
+        join_store_names(from.iter().copied().filter(|store| !others.contains(store)))
     };
     let joins = without(&joint.new, &joint.old);
     let leaves = without(&joint.old, &joint.new);
-    let words = match (joins.is_empty(), leaves.is_empty()) {
+    let text = match (joins.is_empty(), leaves.is_empty()) {
         (true, true) => cx.t("voters-hint"),
         (false, true) => cx.tr("voters-in", [("joins", joins.into())]),
         (true, false) => cx.tr("voters-out", [("leaves", leaves.into())]),
@@ -240,14 +245,14 @@ pub fn preview(cx: ViewContext<'_>) -> Html {
     html! {
         <div class="partition-preview is-voters" role="status">
             <span class="wp-hint" data-testid="voters-change">
-                <b>{ words }</b>
+                <b>{ text }</b>
                 <small>
                     if let Some(why) = why { { cx.t(why.key()) } }
                     else { { explanation::term(cx, "joint-consensus") } }
                 </small>
             </span>
             <button type="button" class="btn primary sm" data-testid="voters-apply"
-                aria-disabled={yes(refused.is_some())}
+                aria-disabled={bool_attr(refused.is_some())}
                 onclick={on_click(cx, Msg::Region(RegionMsg::ChangeVoters))}>
                 { cx.t("voters-apply") }<kbd>{ "Enter" }</kbd>
             </button>

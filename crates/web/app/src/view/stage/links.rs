@@ -1,6 +1,8 @@
 //! The background of the stage: the ring, the islands, the partition lines and the links.
 
-use types::{frame::Life, id::StoreId, link::LinkPlan, permission::Permission, raft::Role};
+use types::{
+    frame::ProcessStatus, id::StoreId, link::LinkPlan, permission::Permission, raft::Role,
+};
 use yew::prelude::*;
 
 use crate::{
@@ -14,14 +16,14 @@ use crate::{
     },
     update::Msg,
     view::{
-        context::{ViewContext, yes},
+        context::{ViewContext, bool_attr},
         overlay::link,
         stage::dial::is_partitioned,
     },
 };
 
 /// The ring, or the islands and partition lines during a partition.
-pub fn ground(geometry: &Geometry) -> Html {
+pub fn background(geometry: &Geometry) -> Html {
     if geometry.islands.is_empty() {
         let reach = |radius: f64| px(radius + 14.0);
         return html! {
@@ -62,41 +64,46 @@ pub fn links(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
     let mut lines = Vec::new();
     for (at, a) in stores.iter().enumerate() {
         for b in &stores[at + 1..] {
-            lines.push(link(cx, geometry, *a, *b));
+            lines.push(render_link(cx, geometry, *a, *b));
         }
     }
     let own = stores.iter().enumerate().flat_map(|(at, a)| {
         let pairs = stores[at + 1..].iter();
-        pairs.flat_map(move |b| differences(cx, geometry, *a, *b))
+        pairs.flat_map(move |b| render_override_labels(cx, geometry, *a, *b))
     });
     let own: Html = own.collect();
     html! { <><g class="links">{ for lines }</g>{ own }</> }
 }
 
 /// The offset of a label from its link, in pixels. Messages would cover a closer one.
-const LABEL_LANE: f64 = 4.0 * LANE;
+const LABEL_OFFSET: f64 = 4.0 * LANE;
 
 /// Labels for link overrides, next to the sender of each direction. Identical directions share one
 /// label.
-fn differences(cx: ViewContext<'_>, geometry: &Geometry, a: StoreId, b: StoreId) -> Vec<Html> {
-    let [there, back] = [(a, b), (b, a)].map(|way| cx.state.own_plan(way));
+fn render_override_labels(
+    cx: ViewContext<'_>,
+    geometry: &Geometry,
+    a: StoreId,
+    b: StoreId,
+) -> Vec<Html> {
+    let [there, back] = [(a, b), (b, a)].map(|way| cx.state.link_override(way));
     let is_same = there == back;
     let label = |from: StoreId, to: StoreId, plan: Option<LinkPlan>| {
-        let mut words = link::describe_plan(cx, plan?);
-        let (begin, end) = geometry.way(from, to, LABEL_LANE)?;
+        let mut text = link::describe_plan(cx, plan?);
+        let (begin, end) = geometry.link_ends(from, to, LABEL_OFFSET)?;
         // A small stage fits only one property, but has no gauge in its center.
         let share = if geometry.room.small { 0.5 } else { 0.3 };
-        words.truncate(if geometry.room.small { 1 } else { words.len() });
-        let at = begin.towards(end, share);
-        let words = words.join(" · ");
-        let words = match end.x < begin.x {
-            _ if is_same => words,
-            true => format!("← {words}"),
-            false => format!("{words} →"),
+        text.truncate(if geometry.room.small { 1 } else { text.len() });
+        let at = begin.lerp(end, share);
+        let text = text.join(" · ");
+        let text = match end.x < begin.x {
+            _ if is_same => text,
+            true => format!("← {text}"),
+            false => format!("{text} →"),
         };
         Some(html! {
             <text class="link-own" data-testid="link-own" data-from={from.get().to_string()}
-                data-to={to.get().to_string()} x={px(at.x)} y={px(at.y + 4.0)}>{ words }</text>
+                data-to={to.get().to_string()} x={px(at.x)} y={px(at.y + 4.0)}>{ text }</text>
         })
     };
     let back = back.filter(|_| !is_same);
@@ -106,8 +113,8 @@ fn differences(cx: ViewContext<'_>, geometry: &Geometry, a: StoreId, b: StoreId)
         .collect()
 }
 
-fn link(cx: ViewContext<'_>, geometry: &Geometry, a: StoreId, b: StoreId) -> Html {
-    let Some((from, to)) = geometry.way(a, b, 0.0) else {
+fn render_link(cx: ViewContext<'_>, geometry: &Geometry, a: StoreId, b: StoreId) -> Html {
+    let Some((from, to)) = geometry.link_ends(a, b, 0.0) else {
         return Html::default();
     };
     let cut = is_partitioned(cx, a, b);
@@ -117,14 +124,14 @@ fn link(cx: ViewContext<'_>, geometry: &Geometry, a: StoreId, b: StoreId) -> Htm
         cx.state.store(id).is_some_and(|store| {
             store.peer.is_some()
                 && store.role == Role::Leader
-                && matches!(store.life, Life::Up | Life::Late)
+                && matches!(store.life, ProcessStatus::Up | ProcessStatus::Late)
                 && cx.state.voters_seen_by(store).contains(&other)
         })
     });
     let down = [a, b].into_iter().any(|id| {
         cx.state
             .store(id)
-            .is_none_or(|store| !matches!(store.life, Life::Up | Life::Late))
+            .is_none_or(|store| !matches!(store.life, ProcessStatus::Up | ProcessStatus::Late))
     });
     let blocked = cx.state.blocked();
     let there = blocked.contains(&(a, b));
@@ -159,17 +166,17 @@ fn link(cx: ViewContext<'_>, geometry: &Geometry, a: StoreId, b: StoreId) -> Htm
                     data-to={b.get().to_string()} d={path.clone()} onclick={open} />
             }
             <path class={class} data-testid="link" data-from={a.get().to_string()}
-                data-to={b.get().to_string()} data-cut={yes(cut)} data-lost={lost}
+                data-to={b.get().to_string()} data-cut={bool_attr(cut)} data-lost={lost}
                 d={path} />
-            if lost == "there" { { arrow(to, from) } }
-            if lost == "back" { { arrow(from, to) } }
+            if lost == "there" { { render_arrow(to, from) } }
+            if lost == "back" { { render_arrow(from, to) } }
         </>
     }
 }
 
 /// An arrow in the middle of a link, for the direction that still works.
-fn arrow(from: Point, to: Point) -> Html {
-    let middle = from.towards(to, 0.5);
+fn render_arrow(from: Point, to: Point) -> Html {
+    let middle = from.lerp(to, 0.5);
     let angle = angle::atan2(to.y - from.y, to.x - from.x).to_degrees();
     html! {
         <path class="one-way" d="M-5 -5L6 0L-5 5z"

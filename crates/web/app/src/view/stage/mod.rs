@@ -18,7 +18,7 @@ use crate::{
         State,
         geometry::{COMPACT_ABOVE, Point},
         is_alive,
-        message::{name, named},
+        message::{name, parse_name},
         page::Tool,
     },
     update::{MessageMsg, Msg, NetworkMsg, StoreMsg},
@@ -28,47 +28,49 @@ use crate::{
 /// Renders the stage.
 pub fn stage(cx: ViewContext<'_>) -> Html {
     let geometry = cx.state.geometry();
-    let torn = !geometry.islands.is_empty();
+    let is_split = !geometry.islands.is_empty();
     let tool = cx.state.partition.tool;
     let (is_partitioning, is_choosing) = (tool == Tool::Partition, tool == Tool::Voters);
     let crowded = geometry.places.len() > COMPACT_ABOVE;
-    let has_gauge = !torn && !is_partitioning;
+    let has_gauge = !is_split && !is_partitioning;
     let is_drawing = cx.state.partition.line.is_some();
     // A run of the user's servers has no live present, so it is never styled as the past.
     let is_past = cx.state.past.is_some() && cx.state.watched.is_none();
     html! {
         <main id="stage" class={classes!(
             "stage", cx.state.is_opening_run().then_some("is-opening"),
-            torn.then_some("is-torn"), is_partitioning.then_some("is-partitioning"),
+            is_split.then_some("is-torn"), is_partitioning.then_some("is-partitioning"),
             is_choosing.then_some("is-choosing"),
             crowded.then_some("is-crowded"), is_past.then_some("is-past")
         )} aria-label={cx.t("stage-label")} onclick={cx.on(StoreMsg::Select(None))}
-            onpointerdown={pointer(cx, |at, _| Some(Msg::Network(NetworkMsg::StartLine(at))))}
-            onpointermove={pointer(cx, move |at, event| match event.buttons() {
+            onpointerdown={pointer_listener(cx, |at, _|
+                Some(Msg::Network(NetworkMsg::StartLine(at))))}
+            onpointermove={pointer_listener(cx, move |at, event| match event.buttons() {
                 // If the button was released outside the stage, only the next move shows it.
                 0 => is_drawing.then_some(Msg::Network(NetworkMsg::CancelLine)),
                 _ => Some(Msg::Network(NetworkMsg::MoveLine(at))),
             })}
-            onpointerup={pointer(cx, |_, event| {
+            onpointerup={pointer_listener(cx, |_, event| {
                 let one_way = event.shift_key();
                 Some(Msg::Network(NetworkMsg::EndLine { one_way }))
             })}
-            onpointercancel={pointer(cx, |_, _| Some(Msg::Network(NetworkMsg::CancelLine)))}>
+            onpointercancel={pointer_listener(cx, |_, _|
+                Some(Msg::Network(NetworkMsg::CancelLine)))}>
             <h1 class="heard">{ cx.t("brand-name") }</h1>
             <svg class="stage-svg" role="img" aria-label={describe(cx)}>
                 { partition::far_side(cx, &geometry) }
                 { joint::bands(cx, &geometry) }
-                { links::ground(&geometry) }
+                { links::background(&geometry) }
                 { links::links(cx, &geometry) }
-                if has_gauge { { gauge::ground(cx, &geometry) } }
+                if has_gauge { { gauge::background(cx, &geometry) } }
                 // The painter fills this group.
                 <g id="messages" data-picked={cx.state.selected_message().map(name)}
-                    onclick={(!is_partitioning).then(|| message(cx))}></g>
+                    onclick={(!is_partitioning).then(|| on_message_click(cx))}></g>
                 if has_gauge { { gauge::gauge(cx, &geometry) } }
                 { partition::line(cx) }
             </svg>
             { for geometry.places.iter().map(|place| store_card::store(cx, &geometry, *place)) }
-            { header::gone(cx, &geometry) }
+            { header::wiped_voters(cx, &geometry) }
             { header::islands(cx, &geometry) }
             if !cx.state.setup.embed { { header::title(cx) } }
             // A small embed shows the tools below the stage.
@@ -91,7 +93,7 @@ pub fn compared(cx: ViewContext<'_>) -> Html {
     html! {
         <div class="stage cp-stage" inert=true>
             <svg class="stage-svg" role="img" aria-label={describe(cx)}>
-                { links::ground(&geometry) }{ links::links(cx, &geometry) }
+                { links::background(&geometry) }{ links::links(cx, &geometry) }
             </svg>
             { for geometry.places.iter().map(|place| store_card::store(cx, &geometry, *place)) }
         </div>
@@ -99,13 +101,13 @@ pub fn compared(cx: ViewContext<'_>) -> Html {
 }
 
 /// Selects the message that was clicked.
-fn message(cx: ViewContext<'_>) -> Callback<MouseEvent> {
+fn on_message_click(cx: ViewContext<'_>) -> Callback<MouseEvent> {
     let send = cx.send.clone();
     Callback::from(move |event: MouseEvent| {
         let target = event.target_dyn_into::<Element>();
         let message = target.and_then(|part| part.closest("[data-testid=message]").ok().flatten());
         let name = message.and_then(|message| message.get_attribute("data-name"));
-        if let Some(picked) = name.and_then(|name| named(&name)) {
+        if let Some(picked) = name.and_then(|name| parse_name(&name)) {
             event.stop_propagation();
             send.emit(Msg::Message(MessageMsg::Select(picked)));
         }
@@ -114,7 +116,7 @@ fn message(cx: ViewContext<'_>) -> Callback<MouseEvent> {
 
 /// A listener for the partition line, which gets the pointer's position on the stage. It does not
 /// check the selected tool, because that may have changed since the last rendering.
-fn pointer(
+fn pointer_listener(
     cx: ViewContext<'_>,
     msg: impl Fn(Point, &PointerEvent) -> Option<Msg> + 'static,
 ) -> Callback<PointerEvent> {
@@ -136,8 +138,8 @@ fn pointer(
 pub fn describe(cx: ViewContext<'_>) -> String {
     let state = cx.state;
     let stores = state.stores().len();
-    let down = down(state);
-    let leader = leader(cx);
+    let down = count_down_stores(state);
+    let leader = describe_leader(cx);
     let cut = if state.cut().len() > 1 {
         cx.tr("stage-cut", [("groups", state.cut().len().into())])
     } else {
@@ -152,7 +154,7 @@ pub fn describe(cx: ViewContext<'_>) -> String {
 
 /// One sentence about the leader.
 #[must_use]
-pub fn leader(cx: ViewContext<'_>) -> String {
+pub fn describe_leader(cx: ViewContext<'_>) -> String {
     match cx.state.leader() {
         Some(leader) => cx.tr(
             "stage-leader",
@@ -165,7 +167,7 @@ pub fn leader(cx: ViewContext<'_>) -> String {
     }
 }
 
-fn down(state: &State) -> usize {
+fn count_down_stores(state: &State) -> usize {
     state.frame.as_ref().map_or(0, |frame| {
         frame
             .stores

@@ -12,28 +12,32 @@ use crate::{
     },
     update::{Msg, NetworkMsg},
     view::{
-        context::{ViewContext, yes},
+        context::{ViewContext, bool_attr},
         stage::{
             dial::is_partitioned,
-            header::{fate, on_click},
+            header::{on_click, quorum_status},
         },
     },
 };
 
 /// The line being drawn, or `None` until it separates stores.
-fn drawn(cx: ViewContext<'_>) -> Option<PartitionLine> {
+fn separating_line(cx: ViewContext<'_>) -> Option<PartitionLine> {
     let line = cx.state.drawn_line();
     line.filter(|_| cx.state.partition_groups().is_some())
 }
 
 /// The far side of the line, tinted.
 pub fn far_side(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
-    let Some(line) = drawn(cx) else {
+    let Some(line) = separating_line(cx) else {
         return Html::default();
     };
     let far: Vec<StoreId> = cx.state.partition.far_side.iter().copied().collect();
     let corner = |at: &Point| format!("{},{}", px(at.x), px(at.y));
-    let corners: Vec<String> = geometry.beside(line, &far).iter().map(corner).collect();
+    let corners: Vec<String> = geometry
+        .side_polygon(line, &far)
+        .iter()
+        .map(corner)
+        .collect();
     html! { <polygon class="far-side" points={corners.join(" ")} /> }
 }
 
@@ -57,19 +61,19 @@ pub fn line(cx: ViewContext<'_>) -> Html {
 /// The effect of the partition. It is beside the line, or below the stores while the user selects
 /// them.
 pub fn preview(cx: ViewContext<'_>, geometry: &Geometry) -> Html {
-    match drawn(cx).filter(|_| !cx.state.window.small) {
-        Some(line) => beside(cx, geometry, line),
-        None => below(cx),
+    match separating_line(cx).filter(|_| !cx.state.window.small) {
+        Some(line) => render_side_labels(cx, geometry, line),
+        None => render_selection_preview(cx),
     }
 }
 
 /// The names and votes of one side, and whether it can still commit.
-fn side(cx: ViewContext<'_>, stores: &[StoreId], style: Option<String>) -> Html {
+fn render_side(cx: ViewContext<'_>, stores: &[StoreId], style: Option<String>) -> Html {
     let names: Vec<String> = stores.iter().map(ToString::to_string).collect();
     let quorum = cx.state.has_quorum(stores);
     let leader = cx.state.leader().filter(|_| cx.state.joint().is_none());
     let leader = leader.map(|leader| leader.id);
-    let words = match leader.filter(|leader| quorum && stores.contains(leader)) {
+    let text = match leader.filter(|leader| quorum && stores.contains(leader)) {
         Some(leader) => cx.tr(
             "fate-keeps-leader",
             [
@@ -78,30 +82,30 @@ fn side(cx: ViewContext<'_>, stores: &[StoreId], style: Option<String>) -> Html 
                 ("store", leader.to_string().into()),
             ],
         ),
-        None => fate(cx, stores),
+        None => quorum_status(cx, stores),
     };
     let class = if quorum { "good" } else { "bad" };
     html! {
         <span class={classes!("wp-side", class)} data-testid="partition-side" {style}>
-            <b>{ names.join(" ") }</b><span>{ words }</span>
+            <b>{ names.join(" ") }</b><span>{ text }</span>
         </span>
     }
 }
 
-fn beside(cx: ViewContext<'_>, geometry: &Geometry, line: PartitionLine) -> Html {
+fn render_side_labels(cx: ViewContext<'_>, geometry: &Geometry, line: PartitionLine) -> Html {
     let groups = cx.state.partition_groups();
     let label = |stores: &Vec<StoreId>| {
-        let spot = geometry.spot(line, stores)?;
+        let spot = geometry.label_position(line, stores)?;
         let (x, y) = (spot.x.round(), spot.y.round());
         let place = format!("transform:translate({}px,{}px)", px(x), px(y));
-        Some(side(cx, stores, Some(place)))
+        Some(render_side(cx, stores, Some(place)))
     };
     let labels = groups.iter().flatten().filter_map(label);
     html! {
         <>
             <div class="partition-sides">{ for labels }</div>
             <p class="partition-release" role="status">
-                { cx.tr("partition-release", [("links", links(cx).into())]) }
+                { cx.tr("partition-release", [("links", count_cut_links(cx).into())]) }
                 <kbd>{ "Shift" }</kbd>{ cx.t("partition-release-one-way") }
                 <kbd>{ "Esc" }</kbd>{ cx.t("partition-release-cancel") }
             </p>
@@ -110,7 +114,7 @@ fn beside(cx: ViewContext<'_>, geometry: &Geometry, line: PartitionLine) -> Html
 }
 
 /// How many working links the partition would block.
-fn links(cx: ViewContext<'_>) -> usize {
+fn count_cut_links(cx: ViewContext<'_>) -> usize {
     let is_far = |store: &StoreId| cx.state.partition.far_side.contains(store);
     let (far, near): (Vec<_>, Vec<_>) = cx.state.stores().into_iter().partition(is_far);
     let whole = |a: StoreId| {
@@ -121,23 +125,23 @@ fn links(cx: ViewContext<'_>) -> usize {
     far.into_iter().map(whole).sum()
 }
 
-fn below(cx: ViewContext<'_>) -> Html {
+fn render_selection_preview(cx: ViewContext<'_>) -> Html {
     let groups = cx.state.partition_groups();
-    let is_closed = groups.is_none();
+    let is_disabled = groups.is_none();
     html! {
         <div class="partition-preview" role="status">
             if let Some(groups) = &groups {
-                { for groups.iter().map(|stores| side(cx, stores, None)) }
+                { for groups.iter().map(|stores| render_side(cx, stores, None)) }
             } else {
                 <span class="wp-hint">{ cx.t("partition-hint") }</span>
             }
             <button type="button" class="btn primary sm" data-testid="partition-apply"
-                aria-disabled={yes(is_closed)}
+                aria-disabled={bool_attr(is_disabled)}
                 onclick={on_click(cx, NetworkMsg::Partition { one_way: false })}>
                 { cx.t("partition-apply") }<kbd>{ "Enter" }</kbd>
             </button>
             <button type="button" class="btn sm" data-testid="partition-one-way"
-                aria-disabled={yes(is_closed)} title={cx.t("partition-one-way-explained")}
+                aria-disabled={bool_attr(is_disabled)} title={cx.t("partition-one-way-explained")}
                 onclick={on_click(cx, NetworkMsg::Partition { one_way: true })}>
                 { cx.t("partition-one-way") }
             </button>

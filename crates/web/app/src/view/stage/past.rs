@@ -7,7 +7,7 @@ use crate::{
     i18n::format::seconds,
     update::PastMsg,
     view::{
-        context::{ViewContext, yes},
+        context::{ViewContext, bool_attr},
         icons::icon,
     },
 };
@@ -38,17 +38,19 @@ pub fn bar(cx: ViewContext<'_>) -> Html {
         (false, false) if is_reload => ("past-reload", "past-live"),
         (false, false) => ("past-title", "past-live"),
     };
-    let beside = |id: &'static str, sign: &'static str, key: &str, sign_key: &str, to: Goal| {
-        let words = cx.t(key);
-        html! {
-            <button type="button" class="ib sm" data-testid={id} aria-label={words.clone()}
-                title={format!("{words} ({sign_key})")}
-                onclick={cx.on(PastMsg::GoTo(to))}>{ icon(sign) }</button>
-        }
-    };
+    let beside =
+        |id: &'static str, icon_name: &'static str, key: &str, sign_key: &str, to: Goal| {
+            let text = cx.t(key);
+            html! {
+                <button type="button" class="ib sm" data-testid={id} aria-label={text.clone()}
+                    title={format!("{text} ({sign_key})")}
+                    onclick={cx.on(PastMsg::GoTo(to))}>{ icon(icon_name) }</button>
+            }
+        };
     html! {
         <div class="past-bar" data-testid="past" data-now={frame.now.get().to_string()}
-            data-moving={yes(cx.state.is_moving())} role="group" aria-label={cx.t("past-label")}>
+            data-moving={bool_attr(cx.state.is_seeking())} role="group"
+            aria-label={cx.t("past-label")}>
             <p>
                 <b>{ cx.tr(title, [("seconds", seconds(ago).into())]) }</b>
                 if !past.is_file() { <span>{ cx.t(note) }</span> }

@@ -4,7 +4,7 @@ use std::cmp::Ordering;
 
 use types::{
     action::CrashMoment,
-    frame::{Life, StoreFrame},
+    frame::{ProcessStatus, StoreFrame},
     id::StoreId,
     time::ClockRate,
 };
@@ -24,7 +24,7 @@ use crate::{
     },
     update::{Msg, StoreMsg},
     view::{
-        context::{ViewContext, term_class, yes},
+        context::{ViewContext, bool_attr, term_class},
         icons::{icon, role_icon},
         injected_bugs, ruler,
         stage::{dial::dial, joint},
@@ -37,7 +37,7 @@ pub fn store(cx: ViewContext<'_>, geometry: &Geometry, place: Place) -> Html {
     let frame = cx.state.store(id);
     let far = cx.state.partition.far_side.contains(&id);
     let selected = cx.state.selected == Some(id);
-    let mark = cx.state.mark_of(id);
+    let mark = cx.state.store_mark(id);
     let side = match place.side {
         Side::Right => "side-r",
         Side::TopRight => "side-tr",
@@ -58,7 +58,7 @@ pub fn store(cx: ViewContext<'_>, geometry: &Geometry, place: Place) -> Html {
         let at = measure::pointer(&event);
         Msg::Open(Overlay::StoreMenu(id, at.x, at.y))
     });
-    let twice = cx.send.reform(move |event: MouseEvent| {
+    let on_double_click = cx.send.reform(move |event: MouseEvent| {
         stop(&event);
         Msg::Store(StoreMsg::CrashOrStart(id))
     });
@@ -69,18 +69,18 @@ pub fn store(cx: ViewContext<'_>, geometry: &Geometry, place: Place) -> Html {
                 mark.map(mark_class), low)}
             style={format!("transform:translate({}px,{}px);--ds:{};--card:{}px", px(place.at.x),
                 px(place.at.y), decimals(geometry.dial, 3), px(geometry.card_width(place)))}
-            aria-pressed={yes(cx.state.is_pressed(id))}
-            data-store={id.get().to_string()} data-far={yes(far)}
+            aria-pressed={bool_attr(cx.state.is_pressed(id))}
+            data-store={id.get().to_string()} data-far={bool_attr(far)}
             data-mark={mark.map(mark_class)}
             data-role={frame.map(role_name)}
             data-peer={frame.map(|store| {
                 store.peer.map(|peer| peer.get().to_string()).unwrap_or_default()
             })}
-            data-life={frame.map(|store| variants::process_state(&store.life))}
+            data-life={frame.map(|store| variants::process_state_name(&store.life))}
             data-term={frame.map(|store| store.term.get().to_string())}
             data-incarnation={frame.map(|store| store.incarnation.to_string())}
-            data-vote={frame.map(|store| optional(store.vote))}
-            data-leader={frame.map(|store| optional(store.leader))}
+            data-vote={frame.map(|store| store_id_attr(store.vote))}
+            data-leader={frame.map(|store| store_id_attr(store.leader))}
             data-last={frame.map(|store| store.last.index.to_string())}
             data-last-term={frame.map(|store| store.last.term.get().to_string())}
             data-durable={frame.map(|store| store.durable.to_string())}
@@ -92,11 +92,12 @@ pub fn store(cx: ViewContext<'_>, geometry: &Geometry, place: Place) -> Html {
                 store.writing.map(|cycle| cycle.to_string()).unwrap_or_default()
             })}
             onclick={pick} oncontextmenu={menu}
-            ondblclick={(tool == Tool::Select).then_some(twice)}>
+            ondblclick={(tool == Tool::Select).then_some(on_double_click)}>
             { dial(cx, id, frame, geometry.dial) }
-            { broken_entry(cx, frame) }
-            if geometry.room.small { { tag(cx, id, frame) } } else { { card(cx, id, frame) } }
-            { unseen(cx, frame) }
+            { render_violation_entry(cx, frame) }
+            if geometry.room.small { { render_compact_label(cx, id, frame) } }
+            else { { render_card(cx, id, frame) } }
+            { render_hidden_label(cx, frame) }
         </button>
     }
 }
@@ -110,8 +111,8 @@ const fn mark_class(mark: Mark) -> &'static str {
 
 /// Shows the store's entry at the index of the visible violation. The term's color shows which
 /// stores agree.
-fn broken_entry(cx: ViewContext<'_>, store: Option<&StoreFrame>) -> Html {
-    let index = cx.state.broken_index();
+fn render_violation_entry(cx: ViewContext<'_>, store: Option<&StoreFrame>) -> Html {
+    let index = cx.state.violated_index();
     let Some(Slot::Entry(entry)) = store.zip(index).map(|(store, index)| slot(store, index)) else {
         return Html::default();
     };
@@ -122,7 +123,7 @@ fn broken_entry(cx: ViewContext<'_>, store: Option<&StoreFrame>) -> Html {
     }
 }
 
-fn optional(store: Option<StoreId>) -> String {
+fn store_id_attr(store: Option<StoreId>) -> String {
     store
         .map(|store| store.get().to_string())
         .unwrap_or_default()
@@ -132,7 +133,7 @@ fn optional(store: Option<StoreId>) -> String {
 fn role_name(store: &StoreFrame) -> &'static str {
     match store.peer {
         Some(_) if is_learner(store) => "learner",
-        Some(_) => variants::role(store.role),
+        Some(_) => variants::role_name(store.role),
         None => "none",
     }
 }
@@ -149,28 +150,29 @@ fn role_label(cx: ViewContext<'_>, frame: Option<&StoreFrame>) -> String {
 
 /// The part of the button's accessible name after its visible text. The name starts with the
 /// visible text, so that users of voice control can say it.
-fn unseen(cx: ViewContext<'_>, frame: Option<&StoreFrame>) -> Html {
+fn render_hidden_label(cx: ViewContext<'_>, frame: Option<&StoreFrame>) -> Html {
     let term = frame.map_or(0, |store| store.term.get());
-    let words = cx.tr("store-term", [("term", term.to_string().into())]);
-    html! { <span class="heard">{ words }</span> }
+    let text = cx.tr("store-term", [("term", term.to_string().into())]);
+    html! { <span class="heard">{ text }</span> }
 }
 
 /// The name below the dial, on small stages.
-fn tag(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFrame>) -> Html {
+fn render_compact_label(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFrame>) -> Html {
     let will_crash = frame.is_some_and(|store| store.crashes_at.is_some());
     html! {
         <span class="tag-under">
             <b>{ id.to_string() }</b>{ " " }{ role_label(cx, frame) }
             if let Some(store) = frame {
-                <span aria-hidden="true">{ injected_bugs::mark(cx, store) }</span>
+                <span aria-hidden="true">{ injected_bugs::bug_badge(cx, store) }</span>
             }
-            if let Some((class, words)) = frame.and_then(|store| fault(cx, store)) {
+            if let Some((class, text)) = frame.and_then(|store| fault_note(cx, store)) {
                 // The full text of a planned crash would cover the dial.
-                <small class={classes!("p-state", class)} title={words.clone()}>
-                    { if will_crash { cx.t("store-card-crash-planned") } else { words } }
+                <small class={classes!("p-state", class)} title={text.clone()}>
+                    { if will_crash { cx.t("store-card-crash-planned") } else { text } }
                 </small>
             }
-            if let Some(store) = frame.filter(|_| cx.state.mark_of(id) == Some(Mark::Difference)) {
+            if let Some(store) = frame
+                .filter(|_| cx.state.store_mark(id) == Some(Mark::Difference)) {
                 <small>
                     { cx.t("store-card-last") }{ " " }<b>{ store.last.index.get() }</b>{ " " }
                     { cx.t("store-card-commit") }{ " " }<b>{ store.commit.get() }</b>
@@ -180,7 +182,7 @@ fn tag(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFrame>) -> Html {
     }
 }
 
-fn sign(store: &StoreFrame) -> Html {
+fn store_icon(store: &StoreFrame) -> Html {
     match store.peer {
         Some(_) if is_learner(store) => icon("r-learner"),
         Some(_) => role_icon(store.role),
@@ -188,21 +190,21 @@ fn sign(store: &StoreFrame) -> Html {
     }
 }
 
-fn card(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFrame>) -> Html {
+fn render_card(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFrame>) -> Html {
     let alive = frame.is_some_and(|store| is_alive(&store.life));
     html! {
         <span class="store-card">
             <span class="p-top">
                 <b class="p-name">{ id.to_string() }</b>
                 <span class="p-role">
-                    if let Some(store) = frame.filter(|_| alive) { { sign(store) } }
+                    if let Some(store) = frame.filter(|_| alive) { { store_icon(store) } }
                     if alive { { role_label(cx, frame) } }
                 </span>
-                if let Some((class, words)) = status(cx, frame) {
-                    <span class={classes!("p-state", class)}>{ words }</span>
+                if let Some((class, text)) = status_note(cx, frame) {
+                    <span class={classes!("p-state", class)}>{ text }</span>
                 }
-                if let Some(words) = joint::voter(cx, id) {
-                    <span class="p-state" data-testid="voter-of">{ words }</span>
+                if let Some(text) = joint::voter_set_label(cx, id) {
+                    <span class="p-state" data-testid="voter-of">{ text }</span>
                 }
             </span>
             if let Some(store) = frame.filter(|store| store.peer.is_some()) {
@@ -219,8 +221,8 @@ fn card(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFrame>) -> Html {
                 <span class="p-more" aria-hidden="true">
                     { ruler::chips(cx, store) }
                     { stop_reason(cx, store) }
-                    { injected_bugs::mark(cx, store) }
-                    { disk(cx, store) }
+                    { injected_bugs::bug_badge(cx, store) }
+                    { render_disk(cx, store) }
                 </span>
             } else {
                 <span class="p-more" aria-hidden="true">
@@ -235,7 +237,7 @@ fn card(cx: ViewContext<'_>, id: StoreId, frame: Option<&StoreFrame>) -> Html {
 }
 
 /// A note about an unusual state of the store, and its severity.
-fn status(cx: ViewContext<'_>, frame: Option<&StoreFrame>) -> Option<(&'static str, String)> {
+fn status_note(cx: ViewContext<'_>, frame: Option<&StoreFrame>) -> Option<(&'static str, String)> {
     let Some(store) = frame else {
         return Some(("", cx.t("life-starting")));
     };
@@ -244,24 +246,24 @@ fn status(cx: ViewContext<'_>, frame: Option<&StoreFrame>) -> Option<(&'static s
         .process_state(store.id)
         .unwrap_or_else(|| store.life.clone());
     let class = match life {
-        Life::Up => return fault(cx, store),
-        Life::Starting => "",
-        Life::Late | Life::Paused => "warn",
-        Life::Crashed | Life::Stopped(_) => "bad",
+        ProcessStatus::Up => return fault_note(cx, store),
+        ProcessStatus::Starting => "",
+        ProcessStatus::Late | ProcessStatus::Paused => "warn",
+        ProcessStatus::Crashed | ProcessStatus::Stopped(_) => "bad",
     };
     Some((class, cx.t(variants::process_state_key(&life))))
 }
 
 /// A note about a scheduled crash or, failing that, clock drift.
-fn fault(cx: ViewContext<'_>, store: &StoreFrame) -> Option<(&'static str, String)> {
+fn fault_note(cx: ViewContext<'_>, store: &StoreFrame) -> Option<(&'static str, String)> {
     match store.crashes_at {
-        Some(moment) => Some(("bad", cx.t(waits_for(moment)))),
-        None => clock(cx, store),
+        Some(moment) => Some(("bad", cx.t(crash_trigger_key(moment)))),
+        None => clock_note(cx, store),
     }
 }
 
 /// The locale key that describes a scheduled crash's trigger.
-const fn waits_for(moment: CrashMoment) -> &'static str {
+const fn crash_trigger_key(moment: CrashMoment) -> &'static str {
     match moment {
         CrashMoment::BeforeVote => "store-card-crash-vote",
         CrashMoment::AfterAppend => "store-card-crash-append",
@@ -270,8 +272,11 @@ const fn waits_for(moment: CrashMoment) -> &'static str {
 }
 
 /// A note about a slow or fast clock, or `None` if it runs at normal speed.
-fn clock(cx: ViewContext<'_>, store: &StoreFrame) -> Option<(&'static str, String)> {
-    let ClockRate { ahead, of } = store.clock_rate;
+fn clock_note(cx: ViewContext<'_>, store: &StoreFrame) -> Option<(&'static str, String)> {
+    let ClockRate {
+        numer: ahead,
+        denom: of,
+    } = store.clock_rate;
     let key = match ahead.cmp(&of) {
         Ordering::Less => "store-card-slow-clock",
         Ordering::Equal => return None,
@@ -281,14 +286,14 @@ fn clock(cx: ViewContext<'_>, store: &StoreFrame) -> Option<(&'static str, Strin
 }
 
 fn stop_reason(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
-    let Life::Stopped(stop) = &store.life else {
+    let ProcessStatus::Stopped(stop) = &store.life else {
         return Html::default();
     };
-    let words = cx.say(&variants::stop(stop));
-    html! { <span class="p-stop" title={words.clone()}>{ words }</span> }
+    let text = cx.format(&variants::describe_stop(stop));
+    html! { <span class="p-stop" title={text.clone()}>{ text }</span> }
 }
 
-fn disk(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
+fn render_disk(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     if store.disk_full {
         return html! {
             <span class="p-disk is-full">
@@ -305,7 +310,7 @@ fn disk(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     html! {
         <span class={classes!("p-disk", writing)}>
             { icon("disk") }
-            { bars(cx, store.id) }
+            { render_write_bars(cx, store.id) }
             <span>
                 { cx.tr("store-card-writes",
                     [("rate", store.writes_per_second.to_string().into())]) }
@@ -314,7 +319,7 @@ fn disk(cx: ViewContext<'_>, store: &StoreFrame) -> Html {
     }
 }
 
-fn bars(cx: ViewContext<'_>, id: StoreId) -> Html {
+fn render_write_bars(cx: ViewContext<'_>, id: StoreId) -> Html {
     let none = std::collections::VecDeque::new();
     let samples = cx.state.feed.writes.get(&id).unwrap_or(&none);
     let most = cx

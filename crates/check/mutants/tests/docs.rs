@@ -1,0 +1,55 @@
+//! Tests that the web app and the documentation list every injected bug.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use mutants::CATALOG;
+
+fn read(path: &str) -> String {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..");
+    std::fs::read_to_string(root.join(path)).expect("failed to read source file")
+}
+
+#[test]
+fn web_app_lists_each_raft_bug_once() {
+    let source = read("crates/web/app-logic/src/i18n/injected_bugs.rs");
+    let names = source.lines().filter_map(|line| {
+        let line = line.trim();
+        line.strip_prefix('"')?.strip_suffix("\",")
+    });
+    let offered: Vec<&str> = names.filter(|name| name.contains('_')).collect();
+    let all: BTreeSet<&str> = CATALOG.iter().map(|bug| bug.name).collect();
+    assert_eq!(offered.len(), all.len());
+    assert_eq!(offered.into_iter().collect::<BTreeSet<_>>(), all);
+}
+
+#[test]
+fn docs_reference_existing_bugs_and_tests() {
+    let quoted = |page: &'static str| -> Vec<String> {
+        let rows = page
+            .lines()
+            .filter(|line| line.starts_with("| ") && line.contains('`'));
+        let names = rows.flat_map(|row| row.split('`').skip(1).step_by(2));
+        names.map(str::to_owned).collect()
+    };
+    let mutations = quoted(include_str!("../../../../docs/reference/injected-bugs.md"));
+    for bug in CATALOG {
+        assert!(
+            mutations.iter().any(|name| name == bug.name),
+            "{}",
+            bug.name
+        );
+    }
+    let tests = [
+        "crates/core/raft/tests/behavior/persistence.rs",
+        "crates/core/raft/tests/features/snapshots.rs",
+        "crates/core/raftstore/tests/store/cluster.rs",
+        "crates/core/raftstore/tests/store/commands.rs",
+        "crates/core/raftstore/tests/store/regions.rs",
+    ];
+    let tests = tests.map(read).concat();
+    for name in quoted(include_str!("../../../../docs/reference/pitfalls.md")) {
+        let is_known = mutants::name(&name).is_some() || tests.contains(&format!("fn {name}()"));
+        assert!(is_known, "{name}");
+    }
+}

@@ -1,0 +1,144 @@
+//! A failing run after shrinking.
+
+use raft::CORRECT;
+
+use super::{
+    BUG_SEARCH_MESSAGES, Failure, InjectedBug, InjectedRaftBug, Profile, preset_for_seed, store,
+};
+use crate::{
+    group::trial::{self, FixedTrial, Trial},
+    shrink::{Reproduction, Step},
+};
+
+#[derive(Debug, Clone)]
+pub struct ShrunkFailure {
+    /// The failure of the original run.
+    pub before: Failure,
+    /// The failure of the shrunk run, which is of the same kind.
+    pub after: Failure,
+    /// The number of events until the failure: in the original run, and in the shrunk run.
+    pub events: (u64, u64),
+    /// How many runs were tried.
+    pub tries: u32,
+    rerun: Rerun,
+}
+
+/// Everything needed to repeat a shrunk run.
+#[derive(Debug, Clone)]
+pub(super) enum Rerun {
+    /// A cluster and its faults.
+    Stores(Box<store::Plan>, Reproduction),
+    /// A raw group and its faults.
+    Group(Trial, FixedTrial),
+}
+
+/// Shrinks the failing run of a seed in at most `budget` tries. Returns `None` if the run passes.
+///
+/// With an injected bug, the shrunk run fails only because of the bug: with the correct rules it
+/// passes. `None` if there is no such run.
+///
+/// `profile` is that of a [`Failure`]. [`Profile::All`] stands for several runs, and gives `None`.
+#[must_use]
+pub fn shrink(
+    seed: u64,
+    profile: Profile,
+    bug: Option<InjectedBug>,
+    budget: u32,
+) -> Option<ShrunkFailure> {
+    match profile {
+        Profile::Store | Profile::MultiRaft => store::shrink(seed, profile, bug, budget),
+        Profile::Raft => shrink_group(seed, bug, budget),
+        Profile::Page | Profile::All => None,
+    }
+}
+
+fn shrink_group(seed: u64, bug: Option<InjectedBug>, budget: u32) -> Option<ShrunkFailure> {
+    let trial = group_trial(seed, bug.and_then(|bug| bug.raft));
+    let (fixed, shrunk, before) = trial::shrink_trial(&trial, budget)?;
+    let events = (before.event.seq, shrunk.events);
+    let rerun = Rerun::Group(trial, fixed);
+    ShrunkFailure::new(
+        Failure::from_group_failure(&before),
+        events,
+        shrunk.tries,
+        rerun,
+        bug,
+    )
+}
+
+impl ShrunkFailure {
+    /// `None` if the shrunk run does not fail, which shrinking rules out.
+    pub(super) fn new(
+        before: Failure,
+        events: (u64, u64),
+        tries: u32,
+        rerun: Rerun,
+        bug: Option<InjectedBug>,
+    ) -> Option<Self> {
+        let after = rerun.run(before.seed, bug).err()?;
+        Some(Self {
+            before,
+            after,
+            events,
+            tries,
+            rerun,
+        })
+    }
+
+    /// Repeats the shrunk run, with the injected bug or with the correct rules.
+    ///
+    /// # Errors
+    ///
+    /// Returns the [`Failure`] if the run fails.
+    pub fn run_again(&self, bug: Option<InjectedBug>) -> Result<(), Failure> {
+        self.rerun.run(self.before.seed, bug)
+    }
+
+    /// The remaining steps. After the last one, the cluster is healed.
+    #[must_use]
+    pub fn steps(&self) -> &[Step] {
+        let (Rerun::Stores(_, run) | Rerun::Group(_, FixedTrial { run, .. })) = &self.rerun;
+        &run.steps
+    }
+
+    /// Describes the cluster in one line.
+    #[must_use]
+    pub fn cluster(&self) -> String {
+        match &self.rerun {
+            Rerun::Stores(plan, run) => plan.describe(run),
+            Rerun::Group(trial, fixed) => {
+                let (stores, preset) = (fixed.run.stores, trial.preset.name());
+                format!("a raw group on {stores} stores (preset {preset})")
+            }
+        }
+    }
+}
+
+impl Rerun {
+    fn run(&self, seed: u64, bug: Option<InjectedBug>) -> Result<(), Failure> {
+        match self {
+            Self::Stores(plan, run) => store::run_again(seed, plan, run, bug),
+            Self::Group(trial, fixed) => {
+                let raft = bug.and_then(|bug| bug.raft);
+                let rules = raft.map_or(&CORRECT, |raft| raft.rules);
+                let trial = Trial { rules, ..*trial };
+                let result = trial::run_again(&trial, fixed);
+                result
+                    .map(drop)
+                    .map_err(|failure| Failure::from_group_failure(&failure))
+            }
+        }
+    }
+}
+
+pub(super) fn group_trial(seed: u64, bug: Option<InjectedRaftBug>) -> Trial {
+    match bug {
+        Some(bug) => Trial {
+            rules: bug.rules,
+            messages: BUG_SEARCH_MESSAGES,
+            strict: false,
+            ..Trial::new(seed, bug.preset)
+        },
+        None => Trial::new(seed, preset_for_seed(seed)),
+    }
+}

@@ -1,0 +1,191 @@
+//! Determines each region's latest membership and whether it can still elect a leader.
+//!
+//! This uses more information than any running store has: it also reads the disks of crashed or
+//! partitioned stores and the tombstones of removed peers. That is necessary because a leader can
+//! apply a change, reply, and fail before any other peer learns that the change was committed.
+
+use std::collections::BTreeMap;
+
+use raftstore::rows::{self, Content, RegionState};
+use types::{
+    disk::{Row, RowKey},
+    id::{MAX_SAFE, PeerId, RegionId, StoreId},
+    raft::ConfState,
+    store::Region,
+};
+
+use super::{
+    super::{
+        ExpectedUnavailable,
+        expected_unavailable::{Condition, expected_unavailable},
+    },
+    SoakRun,
+};
+
+/// A region at its newest known epoch.
+#[derive(Debug, Clone)]
+pub(super) struct LatestRegion {
+    pub(super) region: Region,
+    /// The available stores that must hold a peer of the region.
+    pub(super) stores_with_peer: Vec<StoreId>,
+    /// Why the region cannot converge. `None` if it can.
+    pub(super) expected_unavailable: Option<ExpectedUnavailable>,
+}
+
+/// A region with its members at one epoch.
+#[derive(Debug, Clone)]
+pub(super) struct Membership {
+    pub(super) region: Region,
+    pub(super) members: ConfState,
+}
+
+type Memberships = BTreeMap<RegionId, Membership>;
+
+/// The regions that cannot converge, and why.
+pub(super) type Unavailable = BTreeMap<RegionId, ExpectedUnavailable>;
+
+impl SoakRun {
+    pub(super) fn latest_regions(&self) -> BTreeMap<RegionId, LatestRegion> {
+        let mut in_core = Memberships::new();
+        for store in &self.plan.core {
+            for (region, raft) in self.groups_on(*store) {
+                keep_newer(&mut in_core, region, raft.conf_state());
+            }
+        }
+        let mut all = in_core.clone();
+        for store in self.store_ids() {
+            for state in self.region_states(store) {
+                keep_newer(&mut all, &state.region, &state.conf_state);
+            }
+        }
+        // The scheduler still has a record of a region that lost all its disks.
+        for known in self.scheduler_memberships() {
+            all.entry(known.region.id).or_insert(known);
+        }
+        let unavailable = self.find_unavailable(&in_core, &all);
+        let latest = |(id, Membership { region, .. }): (RegionId, Membership)| {
+            let mut stores_with_peer: Vec<StoreId> =
+                region.peers.iter().map(|peer| peer.store).collect();
+            stores_with_peer.retain(|store| {
+                self.condition_for(*store, &region, &unavailable) == Condition::Available
+            });
+            let latest = LatestRegion {
+                region,
+                stores_with_peer,
+                expected_unavailable: unavailable.get(&id).copied(),
+            };
+            (id, latest)
+        };
+        all.into_iter().map(latest).collect()
+    }
+
+    /// Finds the unavailable regions. A region needs a quorum in two configurations: the one on the
+    /// healed stores, to elect a leader, and the latest one, to commit. One unavailable region can
+    /// make others unavailable, so this iterates to a fixed point.
+    fn find_unavailable(&self, in_core: &Memberships, latest: &Memberships) -> Unavailable {
+        let mut unavailable = Unavailable::new();
+        loop {
+            let memberships = in_core.iter().chain(latest);
+            let others = memberships.filter(|(id, _)| !unavailable.contains_key(id));
+            let more: Vec<_> = others
+                .filter_map(|(id, it)| Some((*id, self.expected_unavailable_of(it, &unavailable)?)))
+                .collect();
+            if more.is_empty() {
+                return unavailable;
+            }
+            unavailable.extend(more);
+        }
+    }
+
+    /// Returns a store's condition with respect to `region`. If an unavailable region was split,
+    /// its peer on this store may never apply the split. That peer keeps its old range, so the
+    /// store rejects every overlapping region.
+    pub(super) fn condition_for(
+        &self,
+        store: StoreId,
+        region: &Region,
+        unavailable: &Unavailable,
+    ) -> Condition {
+        let condition = self.condition(store);
+        let blocks_range = |other: &Region| {
+            let overlaps = other.contains(&region.start) || region.contains(&other.start);
+            let is_lost = unavailable.contains_key(&other.id) && !other.peers.is_empty();
+            other.id != region.id && is_lost && overlaps
+        };
+        if condition == Condition::Available
+            && self.groups_on(store).any(|(it, _)| blocks_range(it))
+        {
+            return Condition::Unreachable;
+        }
+        condition
+    }
+
+    /// Reads the region states on a store's disk, including the tombstones of removed peers.
+    fn region_states(&self, store: StoreId) -> impl Iterator<Item = RegionState> {
+        let [first, last] =
+            [RegionId::ZERO, RegionId::new(MAX_SAFE)].map(|region| RowKey::RegionState { region });
+        let disk = self.sim.disk(store).into_iter();
+        let rows = disk.flat_map(move |disk| disk.rows().range(first.clone()..=last.clone()));
+        rows.filter_map(|(key, value)| {
+            let (key, value) = (key.clone(), value.clone());
+            match rows::decode(&Row { key, value }) {
+                Ok(Content::RegionState(state)) => Some(*state),
+                // A fault may have corrupted the row.
+                _ => None,
+            }
+        })
+    }
+
+    /// Returns the scheduler's view of each region's membership. The scheduler does not distinguish
+    /// the incoming and outgoing voters of a joint configuration.
+    pub(super) fn scheduler_memberships(&self) -> Vec<Membership> {
+        let node = self.sim.node(StoreId::SCHEDULER);
+        let scheduler = node.and_then(|node| node.scheduler());
+        let regions = scheduler.map(|scheduler| scheduler.view().regions);
+        let regions = regions.into_iter().flatten().map(|known| {
+            let peers = known.region.peers.iter().map(|peer| peer.id);
+            let voters = peers.filter(|peer| !known.learners.contains(peer));
+            Membership {
+                members: ConfState {
+                    learners: known.learners.clone(),
+                    ..ConfState::from_voters(voters.collect())
+                },
+                region: known.region,
+            }
+        });
+        regions.collect()
+    }
+
+    /// Returns why this membership cannot elect a leader or commit, or `None` if it can. In a joint
+    /// configuration, each half needs a quorum of available stores.
+    pub(super) fn expected_unavailable_of(
+        &self,
+        Membership { region, members }: &Membership,
+        unavailable: &Unavailable,
+    ) -> Option<ExpectedUnavailable> {
+        let condition = |peer: &PeerId| {
+            let store = region.peer(*peer).map(|peer| peer.store);
+            store.map_or(Condition::Available, |store| {
+                self.condition_for(store, region, unavailable)
+            })
+        };
+        let halves = [&members.voters, &members.outgoing].into_iter();
+        let mut halves = halves.filter(|half| !half.is_empty());
+        halves.find_map(|half| {
+            let conditions: Vec<Condition> = half.iter().map(condition).collect();
+            expected_unavailable(&conditions)
+        })
+    }
+}
+
+/// Records a region's state if its epoch is newer. Uninitialized regions, which have no peers, are
+/// ignored.
+fn keep_newer(all: &mut Memberships, region: &Region, members: &ConfState) {
+    let epoch_of = |region: &Region| (region.epoch.version, region.epoch.conf_ver);
+    let known = all.get(&region.id);
+    let is_newer = known.is_none_or(|known| epoch_of(&known.region) < epoch_of(region));
+    if is_newer && !region.peers.is_empty() {
+        let (region, members) = (region.clone(), members.clone());
+        all.insert(region.id, Membership { region, members });
+    }
+}

@@ -1,0 +1,145 @@
+//! Tests of resuming a recorded run on another host.
+
+use cluster::{
+    Conductor, MemoryHost, Node, Recording, RuleRegistries, Server,
+    replay::{Continuation, Continued, Goal, Playback, replay},
+    sim::{HostConfig, SimulationConfig},
+};
+use types::{action::Action, raft::Role, store::Command, time::VirtualTime};
+
+use crate::support::{Sim, crash, seconds, store};
+
+struct Host {
+    conductor: Conductor,
+    stores: MemoryHost<Server>,
+    earlier: Vec<u8>,
+}
+
+impl Host {
+    fn take_over(run: Continued<Server>) -> Self {
+        Self {
+            conductor: run.conductor,
+            stores: run.host,
+            earlier: run.earlier,
+        }
+    }
+
+    fn run_until(&mut self, until: VirtualTime) {
+        let next = |conductor: &mut Conductor| conductor.next(until);
+        while self.stores.open_round(&mut self.conductor, next) {
+            self.stores.close_round(&mut self.conductor);
+        }
+    }
+
+    fn act(&mut self, action: Action) {
+        self.conductor.act(action).expect("action was rejected");
+        self.stores.settle(&mut self.conductor);
+    }
+
+    fn hashes(&self) -> (u64, u64, Vec<u64>) {
+        let running = self.conductor.running_stores().into_iter();
+        let state = |(store, _)| self.stores.node(store).map(Node::state_hash);
+        let stores = running.map(|it| state(it).expect("node is down")).collect();
+        (
+            self.conductor.run_hash(),
+            self.conductor.state_hash(),
+            stores,
+        )
+    }
+
+    fn recording(&mut self) -> Recording {
+        let bytes = [self.earlier.clone(), self.conductor.take_chunk()].concat();
+        Recording::decode(&bytes).expect("invalid recording")
+    }
+}
+
+/// Replays a recording to its end in several increments.
+fn replay_to_end(recording: Recording) -> Continued<Server> {
+    let run = Continuation::new(recording, RuleRegistries::default());
+    let mut run = run.expect("engine version mismatch");
+    loop {
+        let (now, end) = run.progress();
+        run = run.advance(now.plus(700_000)).expect("replay diverged");
+        if run.progress().0 >= end {
+            return run.finish();
+        }
+        assert!(run.frame().now > now);
+    }
+}
+
+#[test]
+fn resumed_run_makes_progress_and_replays() {
+    for seed in 0..24 {
+        let mut config = simulator::random_config(seed, seconds(4));
+        config.host = HostConfig::unreliable(seed);
+        let mut sim = Sim::new(config);
+        sim.run_until(VirtualTime::new(2_000_000 + seed * 31_415));
+        if seed % 3 == 0 {
+            sim.reload();
+        }
+        sim.run_until(VirtualTime::new(3_000_000 + seed * 27_182));
+        while sim.conductor().is_round_open() {
+            sim.run_ms(1);
+        }
+        let moment = sim.end();
+        let recording = Recording::decode(sim.recording()).expect("invalid recording");
+        let recording = match seed % 2 {
+            0 => recording,
+            _ => Recording::decode_any(&recording.encode_link()).expect("invalid link"),
+        };
+        let mut host = Host::take_over(replay_to_end(recording));
+        assert_eq!(host.conductor.now(), moment.now);
+        assert_eq!(host.conductor.run_hash(), moment.run, "seed {seed}");
+        host.run_until(moment.now.plus(500_000));
+        host.act(Action::Submit {
+            command: Command::put("k", "v"),
+            via: None,
+        });
+        host.run_until(moment.now.plus(2_000_000));
+        let (run, conductor, stores) = host.hashes();
+        let recording = host.recording();
+        replay(&recording).unwrap_or_else(|error| panic!("seed {seed}: {error}"));
+        let mut playback = Playback::<Server>::new(recording, RuleRegistries::default());
+        playback.seek(Goal::End).expect("seek failed");
+        let end = playback.hashes().expect("no position");
+        assert_eq!((end.run, end.conductor), (run, conductor), "seed {seed}");
+        assert!(end.stores.iter().map(|store| store.state).eq(stores));
+        // Moments before the takeover can still be replayed.
+        let (event, now) = (moment.event, Some(moment.now));
+        playback
+            .seek(Goal::Event { event, now })
+            .expect("seek failed");
+        let at_takeover = playback.hashes().expect("no position");
+        // Late outputs arrived at that instant, so the conductor's state may differ.
+        let known = (at_takeover.run, at_takeover.stores);
+        assert_eq!(known, (moment.run, moment.stores), "seed {seed}");
+    }
+}
+
+#[test]
+fn resumed_run_keeps_leader_and_crashed_stores() {
+    let mut sim = Sim::new(SimulationConfig::without_faults(5));
+    sim.run_ms(2_000);
+    let command = Command::put("colour", "red");
+    let result = sim.act(Action::Submit { command, via: None });
+    result.expect("action was rejected");
+    crash(&mut sim, store(5));
+    sim.run_ms(1_000);
+    let before = sim.conductor_mut().frame();
+    let recording = Recording::decode(sim.recording()).expect("invalid recording");
+    let mut host = Host::take_over(replay_to_end(recording));
+    // Less than an election timeout.
+    host.run_until(before.now.plus(50_000));
+    let after = host.conductor.frame();
+    let store_states = |frame: &types::frame::Frame| -> Vec<_> {
+        let stores = frame.stores.iter();
+        stores
+            .map(|it| (it.life.clone(), it.role, it.term))
+            .collect()
+    };
+    assert_eq!(store_states(&after), store_states(&before));
+    assert!(after.stores.iter().any(|it| it.role == Role::Leader));
+    host.act(Action::Start { store: store(5) });
+    host.run_until(before.now.plus(3_000_000));
+    assert_eq!(host.conductor.running_stores().len(), 5);
+}

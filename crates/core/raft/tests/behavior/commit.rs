@@ -1,0 +1,225 @@
+//! Tests for the commit rules (paper, sections 5.3 and 5.4.2).
+
+use bytes::Bytes;
+use raft::Restored;
+use types::raft::{MessageBody, Role};
+
+use crate::group::{
+    Group, drain, drain_all, elect_leader, index, matched, message, new_node, restored, start,
+    term, vote,
+};
+
+#[test]
+fn entry_commits_only_with_majority() {
+    for (peers, acknowledging, expected) in [
+        (1, &[][..], true),
+        (3, &[], false),
+        (3, &[2], true),
+        (3, &[2, 3], true),
+        (5, &[], false),
+        (5, &[2], false),
+        (5, &[2, 3], true),
+        (5, &[2, 3, 4], true),
+        (5, &[2, 3, 4, 5], true),
+    ] {
+        let mut group = Group::new(peers);
+        group.campaign(1);
+        let last = group.node(1).log().last_index();
+        assert_eq!(group.node(1).commit(), last);
+        for id in 2..=peers {
+            if !acknowledging.contains(&id) {
+                group.remove_peer(id);
+            }
+        }
+        group.propose(1, "word");
+        let commit = group.node(1).commit();
+        assert_eq!(
+            commit == last.next(),
+            expected,
+            "{acknowledging:?} of {peers}"
+        );
+        assert_eq!(group.applied(1).len(), usize::from(expected));
+    }
+}
+
+#[test]
+fn new_commit_index_is_broadcast_immediately() {
+    let mut node = new_node(1, 3, Restored::default());
+    elect_leader(&mut node);
+    drain(&mut node);
+    node.step(message(2, 1, 1, matched(1)))
+        .expect("step failed");
+    let commits: Vec<_> = drain(&mut node)
+        .into_iter()
+        .map(|message| match message.body {
+            MessageBody::Append { commit, .. } => (message.to.get(), commit),
+            other => panic!("{other:?}"),
+        })
+        .collect();
+    // Peer 3 has not responded to its probe yet, so nothing more is sent to it.
+    assert_eq!(commits, [(2, index(1))]);
+    node.step(message(3, 1, 1, matched(1)))
+        .expect("step failed");
+    let sent = drain(&mut node);
+    assert!(
+        matches!(sent[0].body, MessageBody::Append { commit, .. } if commit == index(1)),
+        "{sent:?}"
+    );
+}
+
+#[test]
+fn old_term_entries_commit_with_current_term_entry() {
+    for log in [&[][..], &[2], &[1, 2], &[1]] {
+        let restored = Restored {
+            hard_state: crate::group::hard_state(2, 0, 0),
+            ..restored(log)
+        };
+        let mut node = new_node(1, 3, restored);
+        elect_leader(&mut node);
+        drain(&mut node);
+        node.propose(Bytes::from_static(b"word"))
+            .expect("propose failed");
+        drain(&mut node);
+        let last = node.log().last_index();
+        node.step(message(2, 1, 3, matched(last.get())))
+            .expect("step failed");
+        let (_, applied, _) = drain_all(&mut node);
+        let terms: Vec<u64> = applied.iter().map(|entry| entry.term.get()).collect();
+        assert_eq!(terms, [log, &[3, 3]].concat());
+    }
+}
+
+#[test]
+fn only_current_term_entries_commit_by_counting() {
+    for (acknowledged, expected) in [(1, 0), (2, 0), (3, 3)] {
+        let mut node = new_node(1, 3, restored(&[1, 2]));
+        elect_leader(&mut node);
+        drain(&mut node);
+        assert_eq!(node.term(), term(3));
+        node.step(message(2, 1, 3, matched(acknowledged)))
+            .expect("step failed");
+        assert_eq!(
+            node.commit(),
+            index(expected),
+            "acknowledged {acknowledged}"
+        );
+    }
+}
+
+#[test]
+fn figure_8_old_term_entry_can_be_overwritten() {
+    // Figure 8 of the paper. In (c), S1 leads term 4 and replicates an entry from term 2 to a
+    // majority. In (d), S5 is still elected and overwrites it with an entry from term 3.
+    let mut group = Group::from_logs(&[&[1, 2], &[1, 2], &[1], &[1], &[1, 3]]);
+    for id in 1..=5 {
+        let member = group.member(id);
+        let behind = Restored {
+            hard_state: crate::group::hard_state(3, 0, 0),
+            entries: member.disk.entries.clone(),
+            ..Restored::default()
+        };
+        member.node = start(member.config.clone(), behind);
+    }
+    group.member(1).node.campaign();
+    group.process_readys(1);
+    // All votes arrive, but only the entry of term 2 is replicated.
+    group.isolate(5);
+    while let Some(mut message) = group.in_transit.pop_front() {
+        if let MessageBody::Append { entries, .. } = &mut message.body {
+            let kept = entries.iter().filter(|entry| entry.term == term(2));
+            *entries = kept.cloned().collect();
+        }
+        group.deliver(message);
+    }
+    let holders = (1..=5)
+        .filter(|&id| group.log_terms(id).starts_with(&[1, 2]))
+        .count();
+    assert!(holders >= 3, "a majority has the old entry");
+    assert_eq!(group.commits(), [0; 5]);
+    group.heal();
+    group.remove_peer(1);
+    group.campaign(5);
+    group.campaign(5);
+    assert_eq!(group.node(5).role(), Role::Leader);
+    for id in 2..=5 {
+        assert_eq!(group.log_terms(id)[..2], [1, 3]);
+    }
+}
+
+#[test]
+fn next_leader_commits_partitioned_leader_entries() {
+    let mut group = Group::new(5);
+    group.campaign(1);
+    for id in [3, 4, 5] {
+        group.cut(1, id);
+    }
+    group.propose(1, "one");
+    group.propose(1, "two");
+    assert_eq!(group.node(1).commit(), index(1));
+    group.heal();
+    group.campaign(2);
+    assert_eq!(group.commits(), [4; 5]);
+    assert_eq!(group.applied(5), ["one", "two"]);
+}
+
+#[test]
+fn minority_cannot_commit() {
+    let mut group = Group::new(5);
+    group.campaign(1);
+    for kept in [1, 2] {
+        for id in [3, 4, 5] {
+            group.cut(kept, id);
+        }
+    }
+    group.propose(1, "lost");
+    for _ in 0..5 {
+        group.send_heartbeats(1);
+    }
+    assert_eq!(group.commits()[..2], [1, 1]);
+    group.campaign(3);
+    group.propose(3, "kept");
+    assert_eq!(group.commits(), [1, 1, 3, 3, 3]);
+    group.heal();
+    group.send_heartbeats(3);
+    assert_eq!(group.commits(), [3; 5]);
+    for id in 1..=5 {
+        assert_eq!(group.applied(id), ["kept"]);
+    }
+}
+
+#[test]
+fn single_voter_commits_alone() {
+    let mut group = Group::new(1);
+    group.campaign(1);
+    group.propose(1, "one");
+    group.propose(1, "two");
+    assert_eq!(group.commits(), [3]);
+    assert_eq!(group.applied(1), ["one", "two"]);
+}
+
+#[test]
+fn proposal_commits_only_if_majority_responds() {
+    for (peers, silent, commits) in [(3, 0, true), (3, 1, true), (5, 2, true), (4, 2, false)] {
+        let mut group = Group::new(peers);
+        group.campaign(1);
+        for id in 0..silent {
+            group.remove_peer(peers - id);
+        }
+        group.propose(1, "word");
+        assert_eq!(
+            group.node(1).commit() == index(2),
+            commits,
+            "{silent} of {peers} silent"
+        );
+    }
+}
+
+#[test]
+fn votes_do_not_count_as_append_acks() {
+    let mut node = new_node(1, 3, Restored::default());
+    elect_leader(&mut node);
+    drain(&mut node);
+    node.step(message(3, 1, 1, vote(true)))
+        .expect("step failed");
+    assert_eq!(node.commit(), index(0));
+}

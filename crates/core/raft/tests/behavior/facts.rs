@@ -1,0 +1,301 @@
+//! Tests for the content and order of the facts that a peer emits.
+
+use bytes::Bytes;
+use raft::{Restored, Uninstrumented};
+use types::raft::{
+    CommitEvidence, ConfState, EntryBrief, EntryKind, ProgressKind, RaftFact, Role, RoleReason,
+    VoteVerdict,
+};
+
+use crate::group::{
+    Group, RawNode, append, config, drain_all, elect_leader, entry, hard_state, heartbeat, index,
+    matched, message, new_node, peer, position, request_vote, restored, start_with, term, vote,
+};
+
+fn brief(at: u64, term_num: u64, kind: EntryKind) -> EntryBrief {
+    EntryBrief {
+        index: index(at),
+        term: term(term_num),
+        kind,
+    }
+}
+
+fn facts(node: &mut RawNode) -> Vec<RaftFact> {
+    drain_all(node).2
+}
+
+fn hash(node: &RawNode, at: u64) -> u64 {
+    node.log().prefix_hash(index(at)).expect("no prefix hash")
+}
+
+#[test]
+fn startup_reports_persisted_state() {
+    let state = Restored {
+        hard_state: hard_state(1, 0, 1),
+        ..restored(&[1, 1])
+    };
+    let mut node = new_node(1, 3, state);
+    let prefix_hash = hash(&node, 1);
+    assert_eq!(
+        facts(&mut node),
+        [
+            RaftFact::RoleChanged {
+                role: Role::Follower,
+                leader: None,
+                term: term(1),
+                reason: RoleReason::Started,
+            },
+            RaftFact::ConfChanged {
+                conf_state: ConfState::from_voters([1, 2, 3].map(peer).to_vec()),
+            },
+            RaftFact::Durable { to: index(2) },
+            RaftFact::Committed {
+                to: index(1),
+                prefix_hash,
+                evidence: CommitEvidence::Restart,
+            },
+        ]
+    );
+}
+
+#[test]
+fn election_reports_each_vote() {
+    let mut node = new_node(1, 3, Restored::default());
+    facts(&mut node);
+    let ticks = node.timer().timeout();
+    node.advance_ticks(19);
+    let campaign = facts(&mut node);
+    assert_eq!(
+        campaign,
+        [
+            RaftFact::TermChanged {
+                from: term(0),
+                to: term(1),
+            },
+            RaftFact::RoleChanged {
+                role: Role::Candidate,
+                leader: None,
+                term: term(1),
+                reason: RoleReason::ElectionTimeout { ticks },
+            },
+            RaftFact::VoteCounted {
+                voter: peer(1),
+                granted: true,
+                yes: 1,
+                no: 0,
+                needed: 2,
+                joint: None,
+                pre_vote: false,
+            },
+        ]
+    );
+    node.step(message(2, 1, 1, vote(true)))
+        .expect("step failed");
+    let won = facts(&mut node);
+    let prefix_hash = hash(&node, 1);
+    assert_eq!(
+        won,
+        [
+            RaftFact::VoteCounted {
+                voter: peer(2),
+                granted: true,
+                yes: 2,
+                no: 0,
+                needed: 2,
+                joint: None,
+                pre_vote: false,
+            },
+            RaftFact::RoleChanged {
+                role: Role::Leader,
+                leader: Some(peer(1)),
+                term: term(1),
+                reason: RoleReason::Won,
+            },
+            RaftFact::Appended {
+                entries: vec![brief(1, 1, EntryKind::NoOp)],
+                prefix_hash,
+            },
+            RaftFact::Durable { to: index(1) },
+        ]
+    );
+}
+
+#[test]
+fn commit_reports_match_index_of_each_voter() {
+    let mut node = new_node(1, 3, Restored::default());
+    elect_leader(&mut node);
+    facts(&mut node);
+    let prefix_hash = hash(&node, 1);
+    node.step(message(3, 1, 1, matched(1)))
+        .expect("step failed");
+    assert_eq!(
+        facts(&mut node),
+        [
+            RaftFact::Progressed {
+                peer: peer(3),
+                matched: index(1),
+                next: index(2),
+                kind: ProgressKind::Replicate,
+            },
+            RaftFact::Committed {
+                to: index(1),
+                prefix_hash,
+                evidence: CommitEvidence::Quorum {
+                    matched: vec![
+                        (peer(1), index(1)),
+                        (peer(2), index(0)),
+                        (peer(3), index(1))
+                    ],
+                    term: term(1),
+                    joint: None,
+                },
+            },
+        ]
+    );
+}
+
+#[test]
+fn follower_reports_truncate_append_and_commit() {
+    let mut node = new_node(1, 3, restored(&[1, 2, 2]));
+    facts(&mut node);
+    let body = append(position(1, 1), vec![entry(2, 3)], 2);
+    node.step(message(2, 1, 3, body)).expect("step failed");
+    let reported = facts(&mut node);
+    let prefix_hash = hash(&node, 2);
+    assert_eq!(
+        reported,
+        [
+            RaftFact::TermChanged {
+                from: term(2),
+                to: term(3),
+            },
+            RaftFact::RoleChanged {
+                role: Role::Follower,
+                leader: Some(peer(2)),
+                term: term(3),
+                reason: RoleReason::HigherTerm,
+            },
+            RaftFact::ConflictsDeleted { from: index(2) },
+            RaftFact::Appended {
+                entries: vec![brief(2, 3, EntryKind::Normal)],
+                prefix_hash,
+            },
+            RaftFact::Committed {
+                to: index(2),
+                prefix_hash,
+                evidence: CommitEvidence::Leader {
+                    leader_commit: index(2),
+                    matched: index(2),
+                },
+            },
+            RaftFact::Durable { to: index(2) },
+        ]
+    );
+}
+
+#[test]
+fn vote_decisions_are_reported_with_reason() {
+    let mut node = new_node(1, 3, restored(&[1, 2]));
+    let mut request_verdict = |from, term_num, last| {
+        facts(&mut node);
+        node.step(message(from, 1, term_num, request_vote(last)))
+            .expect("step failed");
+        match facts(&mut node).pop() {
+            Some(RaftFact::VoteDecided { verdict, .. }) => verdict,
+            other => panic!("{other:?}"),
+        }
+    };
+    let (candidate, own) = (position(9, 1), position(2, 2));
+    assert_eq!(request_verdict(2, 3, candidate), VoteVerdict::LogBehind);
+    assert_eq!(request_verdict(2, 3, own), VoteVerdict::Granted);
+    let vote = peer(2);
+    assert_eq!(
+        request_verdict(3, 3, own),
+        VoteVerdict::AlreadyVoted { vote }
+    );
+    assert_eq!(
+        request_verdict(3, 2, own),
+        VoteVerdict::StaleTerm { own: term(3) }
+    );
+    let mut node = new_node(1, 3, restored(&[1]));
+    node.step(message(2, 1, 1, heartbeat(0)))
+        .expect("step failed");
+    node.step(message(3, 1, 1, request_vote(own)))
+        .expect("step failed");
+    let verdict = VoteVerdict::HasLeader { leader: peer(2) };
+    assert_eq!(
+        facts(&mut node).pop(),
+        Some(RaftFact::VoteDecided {
+            candidate: peer(3),
+            term: term(1),
+            verdict,
+            candidate_last: own,
+            own_last: position(1, 1),
+            pre_vote: false,
+        })
+    );
+}
+
+#[test]
+fn role_changes_are_reported_with_reason() {
+    let mut node = new_node(1, 3, Restored::default());
+    let reasons = |node: &mut RawNode| -> Vec<RoleReason> {
+        let reported = facts(node).into_iter();
+        reported
+            .filter_map(|fact| match fact {
+                RaftFact::RoleChanged { reason, .. } => Some(reason),
+                _ => None,
+            })
+            .collect()
+    };
+    facts(&mut node);
+    node.campaign();
+    assert_eq!(reasons(&mut node), [RoleReason::Requested]);
+    for from in [2, 3] {
+        node.step(message(from, 1, 1, vote(false)))
+            .expect("step failed");
+    }
+    assert_eq!(reasons(&mut node), [RoleReason::Lost]);
+    node.step(message(3, 1, 1, heartbeat(0)))
+        .expect("step failed");
+    assert_eq!(reasons(&mut node), [RoleReason::LeaderContact]);
+    node.step(message(3, 1, 1, heartbeat(0)))
+        .expect("step failed");
+    assert_eq!(reasons(&mut node), [], "nothing changed");
+}
+
+#[test]
+fn equal_logs_have_equal_prefix_hashes() {
+    let mut group = Group::from_logs(&[&[1, 2], &[1], &[1, 1, 1]]);
+    group.campaign(1);
+    group.propose(1, "word");
+    let hashes: Vec<u64> = (1..=3).map(|id| hash(group.node(id), 4)).collect();
+    assert_eq!(hashes, [hashes[0]; 3]);
+    assert_ne!(hash(group.node(1), 3), hashes[0]);
+}
+
+#[test]
+fn prefix_hash_continues_from_truncated_hash() {
+    let whole = new_node(1, 3, restored(&[1, 1, 2]));
+    let behind = Restored {
+        hard_state: hard_state(2, 0, 2),
+        truncated: position(2, 1),
+        truncated_hash: hash(&whole, 2),
+        entries: vec![entry(3, 2)],
+        applied: index(2),
+        conf_state: None,
+    };
+    let node = new_node(2, 3, behind);
+    assert_eq!(hash(&node, 3), hash(&whole, 3));
+}
+
+#[test]
+fn uninstrumented_peer_reports_no_facts() {
+    let mut node = start_with(config(1, 1), Restored::default(), Uninstrumented);
+    node.campaign();
+    node.propose(Bytes::new())
+        .expect_err("a candidate accepted a proposal");
+    let (_, applied, facts) = drain_all(&mut node);
+    assert_eq!((applied.len(), facts.len()), (1, 0));
+    assert_eq!(node.log().prefix_hash(index(1)), None);
+}

@@ -1,0 +1,66 @@
+//! Wrappers around the test harness that enable tracing.
+
+use raft::{Config, Instrumentation, Instrumented, Restored, Rules};
+use types::raft::{Entry, Message, RaftFact};
+
+use crate::harness::{Network, elect, take};
+pub(crate) use crate::harness::{
+    append, config, drain, entries, entry, hard_state, heartbeat, index, log_terms, matched,
+    message, peer, position, request_vote, restored, term, vote,
+};
+
+pub(crate) type RawNode = raft::RawNode<Instrumented>;
+pub(crate) type Group = Network<Instrumented>;
+
+/// Starts a standalone peer that is configured for a group of `peers`.
+pub(crate) fn new_node(id: u64, peers: u64, restored: Restored) -> RawNode {
+    start(config(id, peers), restored)
+}
+
+pub(crate) fn start(config: Config, restored: Restored) -> RawNode {
+    start_with(config, restored, Instrumented::TRACED)
+}
+
+pub(crate) fn start_with<O: Instrumentation>(
+    config: Config,
+    restored: Restored,
+    instrumentation: O,
+) -> raft::RawNode<O> {
+    raft::RawNode::with_instrumentation(config, restored, instrumentation).expect("failed to start")
+}
+
+/// Processes all Readys of one peer and returns its messages, committed entries and facts.
+pub(crate) fn drain_all<O: Instrumentation>(
+    node: &mut raft::RawNode<O>,
+) -> (Vec<Message>, Vec<Entry>, Vec<RaftFact>) {
+    let taken = take(node);
+    (taken.messages, taken.committed, taken.facts)
+}
+
+/// Elects a peer in a group of three as leader of its next term, using peer 2's vote.
+pub(crate) fn elect_leader<O: Instrumentation>(node: &mut raft::RawNode<O>) {
+    elect(node, &[2]);
+}
+
+impl Group {
+    pub(crate) fn new(peers: u64) -> Self {
+        Self::with_rules(peers, &raft::CORRECT)
+    }
+
+    /// A group whose peers use `rules`.
+    pub(crate) fn with_rules(peers: u64, rules: &'static Rules) -> Self {
+        let starts = (1..=peers).map(|id| (config(id, peers), Restored::default()));
+        Self::instrumented(starts.collect(), Instrumented { rules, trace: true })
+    }
+
+    /// A group in which each peer starts with a log of the given terms.
+    pub(crate) fn from_logs(logs: &[&[u64]]) -> Self {
+        let starts = (1..).zip(logs);
+        let start = |(id, terms): (u64, &&[u64])| (config(id, logs.len() as u64), restored(terms));
+        Self::from_configs(starts.map(start).collect())
+    }
+
+    pub(crate) fn from_configs(starts: Vec<(Config, Restored)>) -> Self {
+        Self::instrumented(starts, Instrumented::TRACED)
+    }
+}

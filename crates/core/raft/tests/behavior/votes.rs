@@ -1,0 +1,180 @@
+//! Tests for the voting rules (paper, sections 5.2 and 5.4.1).
+
+use raft::{CORRECT, Instrumented, Restored, Rules};
+use types::raft::{LogPosition, Role};
+
+use crate::group::{
+    RawNode, config, drain, drain_all, elect_leader, entries, hard_state, heartbeat, message,
+    new_node, peer, position, request_vote, start_with, vote,
+};
+
+fn voter(term_num: u64, voted: u64, log: &[u64]) -> RawNode {
+    let restored = Restored {
+        hard_state: hard_state(term_num, voted, 0),
+        entries: entries(log),
+        ..Restored::default()
+    };
+    let mut node = new_node(1, 3, restored);
+    drain(&mut node);
+    node
+}
+
+fn is_granted(node: &mut RawNode, candidate: u64, term_num: u64, last: LogPosition) -> bool {
+    let request = message(candidate, 1, term_num, request_vote(last));
+    node.step(request).expect("step failed");
+    let sent = drain(node);
+    let is_granted = sent == [message(1, candidate, term_num, vote(true))];
+    assert!(
+        is_granted || sent == [message(1, candidate, term_num, vote(false))],
+        "{sent:?}"
+    );
+    is_granted
+}
+
+#[test]
+fn peer_votes_for_one_candidate_per_term() {
+    for (voted, candidate, expected) in [
+        (0, 2, true),
+        (0, 3, true),
+        (2, 2, true),
+        (3, 3, true),
+        (2, 3, false),
+        (3, 2, false),
+    ] {
+        let mut node = voter(1, voted, &[]);
+        let granted = is_granted(&mut node, candidate, 1, position(0, 0));
+        assert_eq!(
+            granted, expected,
+            "voted for {voted}, candidate {candidate}"
+        );
+    }
+}
+
+#[test]
+fn vote_requires_up_to_date_log() {
+    let rows: [(&[u64], LogPosition, bool); 9] = [
+        (&[1], position(1, 1), true),
+        (&[1], position(2, 1), true),
+        (&[1, 1], position(1, 1), false),
+        (&[1], position(1, 2), true),
+        (&[1], position(2, 2), true),
+        (&[1, 1], position(1, 2), true),
+        (&[2], position(1, 1), false),
+        (&[2], position(2, 1), false),
+        (&[2, 2], position(1, 1), false),
+    ];
+    for (own, last, expected) in rows {
+        let mut node = voter(2, 0, own);
+        let granted = is_granted(&mut node, 2, 3, last);
+        assert_eq!(granted, expected, "own {own:?}, candidate's {last}");
+        assert_eq!(node.hard_state().vote, expected.then(|| peer(2)));
+    }
+}
+
+#[test]
+fn candidate_with_empty_or_stale_log_is_rejected() {
+    let mut node = voter(2, 0, &[2, 2]);
+    for last in [position(0, 0), position(1, 2), position(9, 1)] {
+        assert!(!is_granted(&mut node, 2, 3, last), "{last}");
+    }
+    assert!(is_granted(&mut node, 2, 3, position(2, 2)));
+}
+
+#[test]
+fn candidate_and_leader_reject_same_term_votes() {
+    let mut candidate = voter(0, 0, &[]);
+    candidate.campaign();
+    drain(&mut candidate);
+    let mut leader = voter(0, 0, &[]);
+    elect_leader(&mut leader);
+    drain(&mut leader);
+    for (mut node, role) in [(candidate, Role::Candidate), (leader, Role::Leader)] {
+        assert!(!is_granted(&mut node, 3, 1, position(99, 1)));
+        assert_eq!(node.role(), role);
+    }
+}
+
+#[test]
+fn vote_is_rejected_if_term_has_leader() {
+    let mut node = voter(1, 0, &[]);
+    node.step(message(2, 1, 1, heartbeat(0)))
+        .expect("step failed");
+    drain(&mut node);
+    assert!(!is_granted(&mut node, 3, 1, position(9, 1)));
+}
+
+#[test]
+fn only_granted_vote_resets_election_timer() {
+    for (last, expected) in [(position(9, 1), 0), (position(0, 0), 7)] {
+        let mut node = voter(1, 0, &[1]);
+        node.advance_ticks(7);
+        is_granted(&mut node, 2, 2, last);
+        assert_eq!(
+            node.timer().elapsed(),
+            expected,
+            "candidate's log ends at {last}"
+        );
+    }
+}
+
+#[test]
+fn duplicate_votes_count_once() {
+    let mut node = new_node(1, 5, Restored::default());
+    node.campaign();
+    drain(&mut node);
+    for _ in 0..5 {
+        node.step(message(2, 1, 1, vote(true)))
+            .expect("step failed");
+    }
+    assert_eq!(node.role(), Role::Candidate);
+    let votes: Vec<_> = node.votes().collect();
+    assert_eq!(votes, [(peer(1), true), (peer(2), true)]);
+}
+
+#[test]
+fn only_first_response_from_voter_counts() {
+    let mut node = new_node(1, 3, Restored::default());
+    node.campaign();
+    drain(&mut node);
+    for granted in [false, true, true] {
+        node.step(message(2, 1, 1, vote(granted)))
+            .expect("step failed");
+    }
+    assert_eq!(node.role(), Role::Candidate);
+    let counted = drain_all(&mut node).2;
+    assert_eq!(counted.len(), 1, "{counted:?}");
+}
+
+#[test]
+fn replaced_rule_applies_from_startup() {
+    static NO_WAIT: Rules = Rules {
+        own_vote_counts: |_, _| true,
+        ..CORRECT
+    };
+    let instrumentation = Instrumented {
+        rules: &NO_WAIT,
+        trace: false,
+    };
+    let mut node = start_with(config(1, 1), Restored::default(), instrumentation);
+    node.campaign();
+    assert_eq!(
+        node.role(),
+        Role::Leader,
+        "the vote should count before it is persisted"
+    );
+}
+
+#[test]
+fn vote_from_earlier_campaign_does_not_count() {
+    let mut node = new_node(1, 3, Restored::default());
+    node.campaign();
+    drain(&mut node);
+    node.campaign();
+    drain(&mut node);
+    node.step(message(2, 1, 1, vote(true)))
+        .expect("step failed");
+    assert_eq!(node.role(), Role::Candidate);
+    node.step(message(2, 1, 2, vote(true)))
+        .expect("step failed");
+    assert_eq!(node.role(), Role::Leader);
+}

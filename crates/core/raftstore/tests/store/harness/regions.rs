@@ -1,0 +1,118 @@
+//! Helpers for clusters with several regions.
+
+use super::*;
+
+impl TestEnv {
+    /// The store whose peer leads `region` in the highest term.
+    pub(crate) fn leader_of(&self, region: RegionId) -> Option<u64> {
+        let peers = self
+            .nodes
+            .iter()
+            .filter_map(|node| Some((node.id, node.peer(region)?)));
+        let leaders = peers.filter(|(_, view)| view.role == Role::Leader);
+        let newest = leaders.max_by_key(|(_, view)| view.hard_state.term);
+        newest.map(|(id, _)| id.get())
+    }
+
+    pub(crate) fn elect_in(&mut self, region: RegionId) -> u64 {
+        for _ in 0..200 {
+            if let Some(leader) = self.leader_of(region) {
+                return leader;
+            }
+            self.run_ms(100);
+        }
+        panic!("{region} has no leader");
+    }
+
+    pub(crate) fn admin(&mut self, region: RegionId, command: AdminCommand) {
+        let leader = self.elect_in(region);
+        let request = AdminRequest { region, command };
+        self.deliver(leader, Input::Admin(request));
+        self.run_ms(300);
+    }
+
+    pub(crate) fn step(&mut self, region: RegionId, step: OperatorStep) {
+        self.admin(region, AdminCommand::Step(step));
+    }
+
+    pub(crate) fn split(&mut self, key: &str, peers: &[u64]) {
+        self.admin(
+            R1,
+            AdminCommand::Split {
+                key: b(key),
+                new_region: R2,
+                new_peers: peers.iter().map(|id| PeerId::new(*id)).collect(),
+            },
+        );
+    }
+
+    pub(crate) fn region_on(&mut self, n: u64, region: RegionId) -> Region {
+        self.node(n).peer(region).expect("peer should exist").region
+    }
+
+    /// Sends a command to a region's leader, using the current epoch.
+    pub(crate) fn call_in(
+        &mut self,
+        region: RegionId,
+        command: Command,
+    ) -> Result<CommandResult, ReplyError> {
+        self.call_session(region, command, None)
+    }
+
+    pub(crate) fn call_session(
+        &mut self,
+        region: RegionId,
+        command: Command,
+        session: Option<(u64, u64)>,
+    ) -> Result<CommandResult, ReplyError> {
+        let leader = self.elect_in(region);
+        let epoch = self.region_on(leader, region).epoch;
+        let seq = self.replies.len() as u64 + 1_000_000;
+        let client = ClientId::new(session.map_or(9, |(client, _)| client));
+        let id = RequestId { client, seq };
+        let request = Request {
+            id,
+            region,
+            epoch,
+            command,
+            session: session.map(|(_, seq)| seq),
+        };
+        self.deliver(leader, Input::Request(request));
+        self.run_ms(200);
+        let responses = self.replies_to(id);
+        assert_eq!(responses.len(), 1, "{responses:?}");
+        responses[0].result.clone()
+    }
+
+    pub(crate) fn write(&mut self, region: RegionId, key: &str, value: &str) {
+        let result = self.call_in(region, put(key, value));
+        assert_eq!(result, Ok(CommandResult::Put), "{key}");
+    }
+
+    pub(crate) fn read(&mut self, region: RegionId, key: &str) -> Option<String> {
+        match self.call_in(region, get(key)) {
+            Ok(CommandResult::Get { value }) => {
+                value.map(|value| String::from_utf8_lossy(&value).into_owned())
+            }
+            other => panic!("{key}: {other:?}"),
+        }
+    }
+
+    /// The keys that a store's peer of `region` holds in memory.
+    pub(crate) fn keys(&self, n: u64, region: RegionId) -> Vec<String> {
+        let node = &self.nodes[n as usize - 1];
+        let pairs = node.peer(region).map(|view| view.data).unwrap_or_default();
+        let keys = pairs.iter().map(|(_, key, _)| String::from_utf8_lossy(key));
+        keys.map(std::borrow::Cow::into_owned).collect()
+    }
+
+    pub(crate) fn assert_consistent(&self) {
+        let report = audit::check(&self.images());
+        assert!(report.is_clean(), "{:?}", report.findings);
+    }
+
+    pub(crate) fn restart(&mut self, n: u64) {
+        self.crash(n, false);
+        self.start(n);
+    }
+}

@@ -1,0 +1,86 @@
+//! Tests that snapshots are generated incrementally while the region keeps serving requests.
+
+use types::{
+    id::StoreId,
+    io::{Input, StoreOptions},
+    raft::{AppendResult, MessageBody},
+    view::SnapshotState,
+};
+
+use super::{LAGGING, chunk, lagging_cluster, options};
+use crate::harness::{R1, TestEnv, put};
+
+/// Enough large values for snapshot generation to take several steps.
+const LARGE_VALUE_COUNT: u64 = 20;
+
+/// Partitions one store while large values are written. Returns the cluster and its leader.
+fn lagging_cluster_with_large_values() -> (TestEnv, u64) {
+    let mut env = lagging_cluster(40);
+    let leader = env.elect_in(R1);
+    for n in 0..LARGE_VALUE_COUNT {
+        let value = "v".repeat(64 << 10);
+        env.submit(leader, put(&format!("large {n}"), &value));
+        env.settle();
+    }
+    env.run_ms(500);
+    let large_chunks = StoreOptions {
+        snapshot_chunk_bytes: 1 << 18,
+        ..options()
+    };
+    env.deliver(leader, Input::Options(large_chunks));
+    (env, leader)
+}
+
+#[test]
+fn snapshot_is_generated_incrementally() {
+    let (mut env, leader) = lagging_cluster_with_large_values();
+    env.intercept = Some(Box::new(|message| chunk(message).is_none()));
+    env.isolated.clear();
+    let mut steps = 0;
+    for _ in 0..2_000 {
+        env.run_ms(1);
+        match env.snapshot(leader) {
+            SnapshotState::Generating => {
+                steps += 1;
+                let id = env.submit(leader, put("late", "v"));
+                env.settle();
+                assert_eq!(env.replies_to(id).len(), 1, "region should keep serving");
+            }
+            SnapshotState::Sending { .. } => break,
+            _ => {}
+        }
+    }
+    assert!(steps >= LARGE_VALUE_COUNT / 2 - 1, "{steps} steps");
+    let (last, _) = env.receive_chunks(0);
+    assert!(last.index < env.node(leader).view().applied);
+    env.intercept = None;
+    env.reconnect();
+    assert_eq!(
+        env.keys(LAGGING, R1).len() as u64,
+        40 + LARGE_VALUE_COUNT + 1
+    );
+    env.assert_installed();
+}
+
+#[test]
+fn generation_is_canceled_when_follower_catches_up() {
+    let (mut env, leader) = lagging_cluster_with_large_values();
+    env.isolated.clear();
+    for _ in 0..2_000 {
+        if env.snapshot(leader) == SnapshotState::Generating {
+            break;
+        }
+        env.run_ms(1);
+    }
+    assert_eq!(env.snapshot(leader), SnapshotState::Generating);
+    env.isolated.insert(StoreId::new(LAGGING));
+    let view = env.node(leader).view();
+    let result = AppendResult::Matched {
+        index: view.last.index,
+    };
+    let body = MessageBody::AppendResponse { result };
+    let message = TestEnv::message(LAGGING, leader, view.last.term.get(), body);
+    env.deliver(leader, Input::Message(message));
+    env.run_ms(10);
+    assert_eq!(env.snapshot(leader), SnapshotState::Idle);
+}

@@ -1,0 +1,3 @@
+module assignments
+
+go 1.22

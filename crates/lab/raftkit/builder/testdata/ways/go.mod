@@ -1,3 +1,0 @@
-module ways
-
-go 1.22

@@ -1,5 +1,0 @@
-package raft
-
-import "testing"
-
-func TestWays(t *testing.T) { Make(make([]int, 3), 0, nil, make(chan int)).changeAll() }

@@ -1,0 +1,297 @@
+package raftkit
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// A Lab provides the operations that depend on the lab's types. The builder adds it to the tests.
+type Lab struct {
+	MakeNetwork func() any
+	// StartServer calls Make and adds the server to the network. Each of ends connects to the
+	// corresponding name in servers. If disk is nil, the server gets an empty persister.
+	StartServer func(network any, me int, ends, servers []any, disk any) (raft any)
+}
+
+// CurrentLab is set before the tests start.
+var CurrentLab Lab
+
+// A network is the subset of labrpc.Network that all editions of the lab share.
+type network interface {
+	Enable(end any, isUp bool)
+	DeleteServer(server any)
+	Reliable(value bool)
+}
+
+const (
+	// maxServers is the maximum number of servers in interactive mode.
+	maxServers = 9
+	// maxLostReplyWait is the maximum time that a server waits for a lost reply, in microseconds.
+	maxLostReplyWait = 100_000
+	// leaderTimeout is how long a command waits for a leader, and leaderPollInterval is the polling
+	// interval.
+	leaderTimeout, leaderPollInterval = 10 * time.Second, 20 * time.Millisecond
+)
+
+// interactiveSession is the state of interactive mode. Links are directed and keyed by sender and
+// receiver.
+type interactiveSession struct {
+	network     network
+	servers     []*interactiveServer
+	isCut       map[[2]int]bool
+	tracedLinks map[[2]int]bool // the links that are up according to the trace
+	messageControls
+}
+
+// An interactiveServer is the state of a server that survives restarts.
+type interactiveServer struct {
+	name any // its name in the network
+	isUp bool
+	disk any // the state persisted by the previous incarnation
+}
+
+// session is nil while the tester is in control.
+var session *interactiveSession
+
+// interactiveTestFile is the generated file with the interactive test. It is not student code.
+const interactiveTestFile = "raftkit_interactive_test.go"
+
+func newInteractiveSession(servers int) *interactiveSession {
+	// In interactive mode, the user decides what is delayed.
+	maxExtraDelay, maxPause = 0, 0
+	return &interactiveSession{servers: make([]*interactiveServer, servers),
+		isCut:       map[[2]int]bool{},
+		tracedLinks: map[[2]int]bool{}, messageControls: newMessageControls()}
+}
+
+// RunInteractive starts a cluster in interactive mode. It never returns.
+func RunInteractive() {
+	h := newInteractiveSession(min(max(envInt("RAFTKIT_SERVERS", 5), 1), maxServers))
+	h.network, _ = CurrentLab.MakeNetwork().(network)
+	for id := range h.servers {
+		h.servers[id] = &interactiveServer{name: id}
+	}
+	session = h
+	for id := range h.servers {
+		h.start(id)()
+	}
+	h.traceLinkChanges()
+	select {}
+}
+
+// BlockIfTakenOver is called after the tester sleeps. It blocks forever if the user has taken over.
+func BlockIfTakenOver() {
+	if session != nil || activeStoreSession != nil {
+		select {}
+	}
+}
+
+// takeOver hands the tester's servers over to the user, preserving the state of all links.
+func takeOver() {
+	kitLock.Lock()
+	var ends []*link
+	h := newInteractiveSession(len(running))
+	for _, s := range running {
+		if s.id >= len(h.servers) {
+			kitLock.Unlock()
+			return // the tester has not started all servers yet
+		}
+		h.servers[s.id] = &interactiveServer{isUp: !s.isKilled, disk: s.persister}
+		ends = append(ends, s.links...)
+	}
+	for _, l := range ends {
+		pair := [2]int{l.from, l.to}
+		if l.to >= len(h.servers) || l.owner == nil {
+			continue
+		}
+		h.network, _ = l.network.(network)
+		h.servers[l.to].name = l.server
+		h.tracedLinks[pair] = l.isUp
+		// The tester also cuts the links of a crashed server. That is not a partition.
+		h.isCut[pair] = !l.isUp && h.servers[l.from].isUp && h.servers[l.to].isUp
+	}
+	session = h
+	kitLock.Unlock()
+	for _, l := range ends {
+		h.network.Enable(l.name, !l.owner.isKilled)
+	}
+	h.traceLinkChanges()
+}
+
+// executeCommands runs the user's commands, one per line.
+func executeCommands(commands string) {
+	for _, command := range strings.Split(commands, "\n") {
+		name, rest, _ := strings.Cut(command, " ")
+		first, text, _ := strings.Cut(rest, " ")
+		a, _ := strconv.Atoi(first)
+		b, _ := strconv.Atoi(text)
+		switch {
+		case WrapCluster != nil:
+			executeStoreCommand(command)
+		case name == "take-over" && session == nil:
+			takeOver()
+		case session == nil:
+		case name == "command":
+			go session.propose(a, text)
+		case name == "delay":
+			maxLatency = a
+		case name == "unreliable":
+			session.network.Reliable(a == 0)
+		case name == "cut" || name == "mend":
+			session.isCut[[2]int{a, b}] = name == "cut"
+			session.traceLinkChanges()
+		case isMessageCommand(name):
+			if calls[a] != nil {
+				session.handle(name, a, b)
+			}
+		case a < 0 || a >= len(session.servers):
+		case name == "crash":
+			session.crash(a)
+		case name == "restart" && !session.servers[a].isUp:
+			go session.start(a)()
+		}
+	}
+}
+
+// start prepares a new incarnation of a server. The returned function calls Make and may block for
+// a long time.
+func (h *interactiveSession) start(id int) func() {
+	s := h.servers[id]
+	s.isUp = true
+	ends, servers := make([]any, len(h.servers)), make([]any, len(h.servers))
+	for to, other := range h.servers {
+		ends[to], servers[to] = fmt.Sprintf("manual %d %d %d", lastIncarnation, id, to), other.name
+	}
+	disk := s.disk
+	return func() {
+		CurrentLab.StartServer(h.network, id, ends, servers, disk)
+		for _, end := range ends {
+			h.network.Enable(end, true)
+		}
+	}
+}
+
+// crash stops a server the way the labs do: it disconnects the server and copies its persister for
+// the next incarnation.
+func (h *interactiveSession) crash(id int) {
+	at := slices.IndexFunc(running, func(s *Server) bool { return s.id == id && !s.isKilled })
+	if at < 0 || !h.servers[id].isUp {
+		return
+	}
+	s := running[at]
+	h.servers[id].isUp, h.servers[id].disk = false, copyPersister(s.persister)
+	raft, ends := s.api, s.links
+	kitLock.Lock()
+	s.kill()
+	kitLock.Unlock()
+	for _, l := range ends {
+		h.network.Enable(l.name, false)
+	}
+	h.network.DeleteServer(h.servers[id].name)
+	if impl, ok := raft.(interface{ Kill() }); ok {
+		go impl.Kill()
+	} else {
+		s.isHalted = true
+	}
+}
+
+// copyPersister copies a persister.
+func copyPersister(persister any) any {
+	for _, name := range []string{"Copy", "Checkpoint"} {
+		method := reflect.ValueOf(persister).MethodByName(name)
+		if method.IsValid() && method.Type().NumIn() == 0 && method.Type().NumOut() == 1 {
+			return method.Call(nil)[0].Interface()
+		}
+	}
+	return persister
+}
+
+// traceLinkChanges traces the links whose state has changed.
+func (h *interactiveSession) traceLinkChanges() {
+	kitLock.Lock()
+	defer kitLock.Unlock()
+	for from := range h.servers {
+		for to := range h.servers {
+			pair := [2]int{from, to}
+			if isUp := !h.isCut[pair]; isUp != h.tracedLinks[pair] {
+				h.tracedLinks[pair] = isUp
+				traceLink(from, to, isUp)
+			}
+		}
+	}
+}
+
+// propose submits a command to a server, or to the latest leader if id is negative.
+func (h *interactiveSession) propose(id int, text string) {
+	var command any = text
+	if number, err := strconv.Atoi(text); err == nil {
+		command = number // the lab's tests use integer commands
+	}
+	for end := time.Now().Add(leaderTimeout); ; time.Sleep(leaderPollInterval) {
+		if s := findServer(id); s != nil {
+			if raft, ok := s.api.(interface{ Start(any) (int, int, bool) }); ok {
+				raft.Start(command)
+			}
+			return
+		}
+		if id >= 0 || time.Now().After(end) {
+			return
+		}
+	}
+}
+
+// findServer returns the server with this ID, or the latest leader if id is negative. It returns
+// nil if no such server is running.
+func findServer(id int) (found *Server) {
+	kitLock.Lock()
+	defer kitLock.Unlock()
+	for _, s := range running {
+		now := &s.reported.numbers
+		isLeader := id < 0 && now[leaderPart] == 1 &&
+			(found == nil || now[termPart] > found.reported.numbers[termPart])
+		if !s.isKilled && (s.id == id || isLeader) {
+			found = s
+		}
+	}
+	return found
+}
+
+// awaitDelivery blocks while a message is held or postponed, and reports whether it is delivered.
+func (h *interactiveSession) awaitDelivery(call int, isReply bool) bool {
+	if h == nil {
+		return true
+	}
+	h.await(call)
+	r := calls[call]
+	if r == nil {
+		return true
+	}
+	pair := [2]int{r.sender.id, r.to}
+	if isReply {
+		pair[0], pair[1] = pair[1], pair[0]
+	}
+	if !h.isCut[pair] && !h.isDropped[call] {
+		return true
+	}
+	delete(h.isDropped, call)
+	sleep(randomBelow(maxLostReplyWait))
+	return false
+}
+
+// HandleApplyMsg handles an apply message on behalf of a minimal service that keeps no state.
+func HandleApplyMsg(raft, applyCh, message any) {
+	Applied(applyCh, message)
+	// In the 2021 and 2022 labs, a server installs a snapshot only when the service tells it to.
+	impl, ok := raft.(interface {
+		CondInstallSnapshot(term, index int, snapshot []byte) bool
+	})
+	m := reflect.Indirect(reflect.ValueOf(message))
+	if ok && m.FieldByName("SnapshotValid").Bool() {
+		impl.CondInstallSnapshot(int(m.FieldByName("SnapshotTerm").Int()),
+			int(m.FieldByName("SnapshotIndex").Int()), m.FieldByName("Snapshot").Bytes())
+	}
+}

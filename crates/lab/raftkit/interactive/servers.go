@@ -1,0 +1,43 @@
+//go:build ignore
+
+package PACKAGE
+
+import (
+	"IMPORTS"
+	"raftkit"
+	"testing"
+)
+
+// TestByHand is the kit's interactive test, in which the user controls the servers.
+func TestByHand(*testing.T) { raftkit.RunInteractive() }
+
+func init() {
+	raftkit.CurrentLab = raftkit.Lab{
+		MakeNetwork: func() any { return labrpc.MakeNetwork() },
+		StartServer: raftkitStartServer,
+	}
+}
+
+func raftkitStartServer(in any, me int, names, servers []any, disk any) any {
+	network := in.(*labrpc.Network)
+	ends := make([]*labrpc.ClientEnd, len(names))
+	for to, name := range names {
+		ends[to] = network.MakeEnd(name)
+		network.Connect(name, servers[to])
+	}
+	saved, ok := disk.(PERSISTER)
+	if !ok {
+		saved = NEW
+	}
+	applied := make(CHANNEL)
+	raft := Make(ends, me, saved, applied)
+	go func() {
+		for message := range applied {
+			raftkit.HandleApplyMsg(raft, applied, message)
+		}
+	}()
+	server := labrpc.MakeServer()
+	server.AddService(labrpc.MakeService(raft))
+	network.AddServer(servers[me], server)
+	return raft
+}

@@ -1,0 +1,61 @@
+package raftkit
+
+import "time"
+
+// messageControls holds the user's commands for in-flight messages, keyed by request ID. A reply
+// has the same ID as its request.
+type messageControls struct {
+	postponed map[int]time.Duration
+	held      map[int]chan struct{}
+	isDropped map[int]bool
+}
+
+func newMessageControls() messageControls {
+	return messageControls{map[int]time.Duration{}, map[int]chan struct{}{}, map[int]bool{}}
+}
+
+func isMessageCommand(name string) bool {
+	return name == "hold" || name == "release" || name == "drop" || name == "postpone"
+}
+
+// handle holds, postpones, drops or releases a message, and traces the change for the UI.
+func (o messageControls) handle(command string, call, delayUs int) {
+	kitLock.Lock()
+	defer kitLock.Unlock()
+	wait := o.held[call]
+	switch {
+	case command == "hold" && wait == nil:
+		o.held[call] = make(chan struct{})
+		newLine().number("rpc", call).text("is", "held").write()
+	case command == "postpone":
+		o.postponed[call] += time.Duration(delayUs) * time.Microsecond
+		newLine().number("rpc", call).number("later", delayUs).write()
+	case command == "drop":
+		o.isDropped[call] = true
+		fallthrough
+	case command == "release":
+		if wait != nil {
+			close(wait)
+			delete(o.held, call)
+			newLine().number("rpc", call).text("is", "released").write()
+		}
+	}
+}
+
+// isDelayed reports whether a message is held or postponed.
+func (o messageControls) isDelayed(call int) bool {
+	return o.held[call] != nil || o.postponed[call] > 0
+}
+
+// await blocks while a message is held or postponed.
+func (o messageControls) await(call int) {
+	for o.isDelayed(call) {
+		if wait := o.held[call]; wait != nil {
+			<-wait
+			continue
+		}
+		delay := o.postponed[call]
+		delete(o.postponed, call)
+		time.Sleep(delay)
+	}
+}

@@ -1,0 +1,127 @@
+package raftkit
+
+import (
+	"bytes"
+	"runtime"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// A worker is the goroutine of a store that drives its peers. It counts as stalled if it makes no
+// progress for stallTimeout, since it should at least be ticking.
+type worker struct {
+	goroutine int
+	steps     int // a progress counter
+	seen      int // steps at the last check
+	since     time.Time
+	isStalled bool
+}
+
+const stallTimeout = 2 * time.Second
+
+// workers holds the worker of each store.
+var workers = map[int]*worker{}
+
+// recordProgress records that the replica's worker has made progress.
+func (r *replica) recordProgress() {
+	w := workers[r.store]
+	if w == nil {
+		w = &worker{}
+		workers[r.store] = w
+	}
+	if w.steps++; w.isStalled {
+		w.isStalled = false
+		newLine().number("group", r.region).number("moves", r.store).write()
+	}
+	if w.goroutine == 0 {
+		var stack [64]byte
+		w.goroutine, _ = parseGoroutineHeader(stack[:runtime.Stack(stack[:], false)])
+	}
+}
+
+// parseGoroutineHeader parses a stack header such as "goroutine 7 [chan send, 2 minutes]:".
+func parseGoroutineHeader(stack []byte) (id int, state string) {
+	text, _ := strings.CutPrefix(string(stack), "goroutine ")
+	number, rest, _ := strings.Cut(text, " ")
+	id, _ = strconv.Atoi(number)
+	state, _, _ = strings.Cut(strings.TrimPrefix(rest, "["), "]")
+	state, _, _ = strings.Cut(state, ",")
+	return id, state
+}
+
+// checkStalledWorkers traces which workers are stalled, and where. It is called on each client
+// request.
+func checkStalledWorkers() {
+	now := time.Now()
+	for store := range maxStores {
+		w := workers[store]
+		if w == nil {
+			continue
+		}
+		if w.steps != w.seen || w.since.IsZero() {
+			w.seen, w.since = w.steps, now
+		}
+		if !w.isStalled && now.Sub(w.since) > stallTimeout {
+			w.isStalled = true
+			w.traceStall(store, now.Sub(w.since))
+		}
+	}
+}
+
+// StoreStopping is called when a store is asked to stop. It traces the worker as stalled if the
+// store does not stop within stallTimeout.
+func StoreStopping(store uint64) {
+	isChanging[int(store)] = true
+	w := workers[int(store)]
+	if w == nil || w.isStalled {
+		return
+	}
+	go func() {
+		time.Sleep(stallTimeout)
+		if workers[int(store)] == w {
+			w.isStalled = true
+			w.traceStall(int(store), stallTimeout)
+		}
+	}()
+}
+
+// traceStall traces the line of the student's code where the worker is blocked, and the function
+// called there.
+func (w *worker) traceStall(store int, stalledFor time.Duration) {
+	stacks := make([]byte, 1<<20)
+	stacks = stacks[:runtime.Stack(stacks, true)]
+	for _, stack := range bytes.Split(stacks, []byte("\n\n")) {
+		id, state := parseGoroutineHeader(stack)
+		if id != w.goroutine {
+			continue
+		}
+		calls := ""
+		lines := strings.Split(string(stack), "\n")
+		for i := 1; i+1 < len(lines); i += 2 {
+			function := lines[i][:max(0, strings.LastIndexByte(lines[i], '('))]
+			file, _, _ := strings.Cut(strings.TrimSpace(stripDirs(lines[i+1])), " ")
+			_, name, inRaftstore := strings.Cut(function, "/kv/raftstore.")
+			_, inRaft, isRaft := strings.Cut(function, "/raft.")
+			if isRaft {
+				name = inRaft
+			}
+			if inRaftstore || isRaft {
+				if strings.HasPrefix(file, "raft_worker.go") {
+					return // it is idle, waiting for messages
+				}
+				kitLock.Lock()
+				defer kitLock.Unlock()
+				l := newLine().number("still", store).
+					number("since", int(stalledFor/time.Microsecond))
+				l = l.text("state", state).text("calls", calls)
+				l.text("at", file).text("in", functionName(name)).write()
+				return
+			}
+			if strings.Contains(function, "/kv/") {
+				calls = functionName(stripDirs(function))
+			}
+		}
+		return
+	}
+}

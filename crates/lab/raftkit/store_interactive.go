@@ -1,0 +1,211 @@
+package raftkit
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// A Cluster provides the operations that depend on TinyKV's types. The builder adds an
+// implementation to the tests.
+type Cluster interface {
+	// Start starts a store from its databases.
+	Start(store uint64)
+	// Disconnect removes a store from the network. The returned function stops the store and may
+	// block.
+	Disconnect(store uint64) (stop func())
+	// ReplaceFilters replaces the tester's filters with one that calls AllowMessage.
+	ReplaceFilters()
+	// RegionByKey and RegionByID query the scheduler. They return nil if the region is unknown.
+	RegionByKey(key []byte) *Region
+	RegionByID(id uint64) *Region
+	AllocID() uint64
+	// Schedule adds an operator for a peer to the scheduler: "add", "remove" or "transfer".
+	Schedule(verb string, region, store, peer uint64)
+	Send(request StoreRequest) StoreReply
+}
+
+// WrapCluster wraps the tester's own cluster. It is set before the TinyKV tests start.
+var WrapCluster func(cluster any) Cluster
+
+const (
+	// stopTimeout is how long a crash waits for a store's goroutines, which may be stalled.
+	stopTimeout = 500 * time.Millisecond
+	// snapshotLatency is the latency of a snapshot in interactive mode, long enough to be visible.
+	snapshotLatency = 200 * time.Millisecond
+	// lossPercent is the message loss rate of an unreliable network, as in the course.
+	lossPercent = 10
+)
+
+// storeSession is the state of interactive mode for TinyKV.
+type storeSession struct {
+	cluster      Cluster
+	isCut        map[[2]int]bool // keyed by sending and receiving store
+	isUnreliable bool
+	isAfterTest  bool
+	operations   int // the number of operations started
+	messageControls
+}
+
+var (
+	// activeStoreSession is nil while the tester is in control.
+	activeStoreSession *storeSession
+	// testCluster is the most recently started cluster.
+	testCluster any
+	// isRunning is the set of running stores, and isChanging of those that are starting or
+	// stopping.
+	isRunning, isChanging = map[int]bool{}, map[int]bool{}
+)
+
+// ClusterStarting is called before a cluster starts its stores.
+func ClusterStarting(cluster any) { testCluster = cluster }
+
+// RequestedStoreCount returns the number of stores that the user requested.
+func RequestedStoreCount() int { return min(max(envInt("RAFTKIT_SERVERS", 5), 1), maxServers) }
+
+// RunStoresInteractive puts a running cluster into interactive mode.
+func RunStoresInteractive(cluster any) {
+	testCluster = cluster
+	takeOverStores(false)
+}
+
+// takeOverStores hands the tester's stores over to the user. Partitions remain, but random message
+// loss stops.
+func takeOverStores(isAfterTest bool) {
+	h := &storeSession{cluster: WrapCluster(testCluster), isCut: map[[2]int]bool{},
+		messageControls: newMessageControls(), isAfterTest: isAfterTest}
+	for _, link := range cutLinks {
+		h.isCut[link] = true
+	}
+	h.cluster.ReplaceFilters()
+	activeStoreSession = h
+	for store := range maxStores {
+		// The tester will not complete a power failure that is in progress.
+		if left, fails := writesLeft[store]; fails && left == 0 {
+			h.crash(store)
+		} else {
+			delete(writesLeft, store)
+		}
+	}
+}
+
+// executeStoreCommand runs one user command against the TinyKV cluster.
+func executeStoreCommand(command string) {
+	name, rest, _ := strings.Cut(command, " ")
+	first, second, _ := strings.Cut(rest, " ")
+	a, _ := strconv.Atoi(first)
+	b, _ := strconv.Atoi(second)
+	switch h := activeStoreSession; {
+	case name == "take-over" && h == nil && testCluster != nil:
+		takeOverStores(true)
+	case h == nil:
+	case name == "operation":
+		h.startOperation(rest)
+	case name == "delay":
+		maxLatency = a
+	case name == "unreliable":
+		h.isUnreliable = a != 0
+	case name == "cut" || name == "mend":
+		h.setLink(a, b, name == "mend")
+	case isMessageCommand(name):
+		h.handle(name, a, b)
+	case name == "crash":
+		h.crash(a)
+	case name == "restart":
+		h.start(a)
+	}
+}
+
+func (h *storeSession) setLink(from, to int, isUp bool) {
+	kitLock.Lock()
+	defer kitLock.Unlock()
+	if link := [2]int{from, to}; h.isCut[link] == isUp {
+		h.isCut[link] = !isUp
+		traceLink(from, to, isUp)
+	}
+}
+
+// crash cuts the power of a store, so that it can no longer write or send.
+func (h *storeSession) crash(store int) {
+	if !isRunning[store] || isChanging[store] {
+		return
+	}
+	isChanging[store], writesLeft[store] = true, 0
+	stop, done := h.cluster.Disconnect(uint64(store)), make(chan struct{})
+	go func() {
+		defer close(done)
+		stop()
+	}()
+	go func() {
+		select {
+		case <-done:
+		case <-time.After(stopTimeout):
+		}
+		StoreStopped(uint64(store))
+	}()
+}
+
+func (h *storeSession) start(store int) {
+	if hasStarted[store] && !isRunning[store] && !isChanging[store] {
+		isChanging[store] = true
+		RestorePower(uint64(store))
+		go h.cluster.Start(uint64(store))
+	}
+}
+
+// traceStoreStatus traces that a store has started or stopped. Peer events are not enough, because
+// a store may have no peers.
+func traceStoreStatus(store int, isUp bool) {
+	isRunning[store], isChanging[store] = isUp, false
+	newLine().number("store", store).boolean("up", isUp).testLine().write()
+}
+
+// AllowMessage reports whether a message between two stores gets through in interactive mode.
+func AllowMessage(from, to uint64) bool {
+	h := activeStoreSession
+	isLost := h.isUnreliable && randomBelow(100) < lossPercent
+	return !h.isCut[[2]int{int(from), int(to)}] && !isLost
+}
+
+// consumeDrop reports whether the user has dropped this message.
+func (h *storeSession) consumeDrop(call int) bool {
+	if h == nil || !h.isDropped[call] {
+		return false
+	}
+	delete(h.isDropped, call)
+	return true
+}
+
+// deferIfDelayed reports whether a message is held or postponed and, if so, delivers it later.
+// Subsequent messages overtake it.
+func (h *storeSession) deferIfDelayed(m Message, sent sentMessage, deliver func() error) bool {
+	if h == nil || !h.isDelayed(sent.call) {
+		return false
+	}
+	// In the meantime, an equal message must not be mistaken for this one.
+	inFlight[m] = slices.DeleteFunc(inFlight[m],
+		func(other sentMessage) bool { return other == sent })
+	go func() {
+		h.await(sent.call)
+		inFlight[m] = slices.Insert(inFlight[m], 0, sent)
+		_ = deliver()
+	}()
+	return true
+}
+
+// traceArrival traces when a message will arrive, so that the UI can animate it.
+func (sent sentMessage) traceArrival(m Message, arrival time.Time) {
+	if sender := replicas[m.From]; sent.call > 0 && !sent.since.IsZero() && sender != nil {
+		l := newLine().number("group", sender.region).number("rpc", sent.call)
+		l.number("takes", int(arrival.Sub(sent.since).Microseconds())).write()
+	}
+}
+
+// deliverSnapshot sends a snapshot over a separate connection, as real stores do.
+func deliverSnapshot(m Message, sent sentMessage, deliver func() error) {
+	kitLock.Lock()
+	defer kitLock.Unlock()
+	sent.traceArrival(m, time.Now().Add(snapshotLatency))
+	time.AfterFunc(snapshotLatency, func() { _ = deliver() })
+}

@@ -1,0 +1,111 @@
+package raftkit
+
+import (
+	"reflect"
+	"time"
+)
+
+const (
+	// outageThreshold is how long all requests to a region must fail before this is traced.
+	outageThreshold = 3 * time.Second
+	// outageReportInterval is the interval between repeated reports.
+	outageReportInterval = time.Second
+)
+
+// A failure aggregates the requests to one store that failed with the same error.
+type failure struct {
+	store int
+	error string // empty if there was no response
+	count int
+	// cost is the time that clients have lost to this failure. A hundred quick redirects matter
+	// less than one timeout.
+	cost time.Duration
+}
+
+// An outage is a period during which no request to a region succeeds.
+type outage struct {
+	since, last, lastReport time.Time
+	failures                []*failure
+}
+
+// outages holds the current outage of each region.
+var outages = map[uint64]*outage{}
+
+// StoreReplied is called when a request to a store completes. problem is a pointer to TinyKV's
+// error message, or nil.
+func StoreReplied(store, region uint64, hasResponse bool, storeErr any) {
+	name := errorName(storeErr)
+	trackOutage(store, region, hasResponse, name)
+	switch {
+	case name == "EpochNotMatch":
+		sleep(staleEpochBackoff)
+	case name != "" || !hasResponse:
+		sleep(writeLatency)
+	}
+}
+
+func trackOutage(store, region uint64, hasResponse bool, name string) {
+	kitLock.Lock()
+	defer kitLock.Unlock()
+	o, now := outages[region], time.Now()
+	if hasResponse && name == "" {
+		if o != nil && !o.lastReport.IsZero() {
+			newLine().number("group", int(region)).number("served", int(store)).write()
+		}
+		delete(outages, region)
+		return
+	}
+	if o == nil {
+		o = &outage{since: now, last: now}
+		outages[region] = o
+	}
+	worst := o.add(int(store), name, now)
+	if duration := now.Sub(o.since); duration >= outageThreshold &&
+		now.Sub(o.lastReport) >= outageReportInterval {
+		o.lastReport = now
+		l := newLine().number("group", int(region)).number("unserved", worst.store)
+		l = l.number("since", int(duration.Microseconds())).number("times", worst.count)
+		l.text("error", worst.error).write()
+	}
+}
+
+// add records a failed request and returns the failure with the highest cost.
+func (o *outage) add(store int, name string, now time.Time) (worst *failure) {
+	var same *failure
+	for _, f := range o.failures {
+		if f.store == store && f.error == name {
+			same = f
+		}
+	}
+	if same == nil {
+		same = &failure{store: store, error: name}
+		o.failures = append(o.failures, same)
+	}
+	same.count++
+	same.cost, o.last = same.cost+now.Sub(o.last), now
+	worst = same
+	for _, f := range o.failures {
+		if f.cost > worst.cost {
+			worst = f
+		}
+	}
+	return worst
+}
+
+// errorName returns the name of the error's populated field, such as "NotLeader", or else its
+// message.
+func errorName(storeErr any) string {
+	v := reflect.Indirect(reflect.ValueOf(storeErr))
+	if v.Kind() != reflect.Struct {
+		return ""
+	}
+	for i := range v.NumField() {
+		if field := v.Field(i); field.Kind() == reflect.Pointer && !field.IsNil() {
+			return v.Type().Field(i).Name
+		}
+	}
+	if message := v.FieldByName("Message"); message.Kind() == reflect.String && message.Len() > 0 {
+		return message.String()
+	}
+	return "Error"
+}
