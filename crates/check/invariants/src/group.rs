@@ -601,7 +601,7 @@ impl Group {
                 self.counts.commits += 1;
             }
             CommitEvidence::Leader { .. } => {
-                quorum_commit::check_follower_commit(replica, to, &self.ledger)?
+                quorum_commit::check_follower_commit(replica, to, &self.ledger)?;
             }
             CommitEvidence::Vote { .. } if self.memberships.is_complete() => {
                 quorum_commit::check_follower_commit(replica, to, &self.ledger)?;

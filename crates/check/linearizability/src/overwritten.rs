@@ -17,7 +17,7 @@ impl EarliestCalls {
         let earlier = |other: usize| call.until < calls[other].until;
         match (call.precondition, call.effect) {
             (_, Effect::Set(_)) if self.first_write.is_none_or(earlier) => {
-                self.first_write = Some(index)
+                self.first_write = Some(index);
             }
             (Precondition::Is(id), Effect::Nothing) => {
                 let [first, second] = self.reads;

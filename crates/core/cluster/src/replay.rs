@@ -394,7 +394,7 @@ impl<'a, N: Node> Replayer<'a, N> {
                 self.conductor.load_failed(*store, stop.clone());
             }
             ExternalInput::Exited(store, stop) => {
-                self.conductor.on_process_exit(*store, stop.clone())
+                self.conductor.on_process_exit(*store, stop.clone());
             }
             ExternalInput::Client(input) => {
                 let repeated = self.conductor.replay_client_input(input.clone());

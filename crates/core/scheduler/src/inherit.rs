@@ -34,7 +34,7 @@ pub fn steps(
     for step in steps {
         match step {
             OperatorStep::AddPeer { .. } => {
-                child_steps.push(OperatorStep::AddPeer { peer: added_peer })
+                child_steps.push(OperatorStep::AddPeer { peer: added_peer });
             }
             OperatorStep::AddLearner { .. } => {
                 child_steps.push(OperatorStep::AddLearner { peer: added_peer });

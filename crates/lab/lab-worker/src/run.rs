@@ -232,7 +232,7 @@ impl MessageRecord {
         match *step {
             Step::Latency(us) => self.latency_us = Some(clamp_safe(us)),
             Step::Delayed(us) => {
-                self.latency_us = Some(clamp_safe(self.latency_us.unwrap_or(0) + clamp_safe(us)))
+                self.latency_us = Some(clamp_safe(self.latency_us.unwrap_or(0) + clamp_safe(us)));
             }
             Step::Held(true) => self.held = Some((now, place, Place::MAX)),
             Step::Held(false) => self.held = self.held.map(|(since, from, _)| (since, from, place)),

@@ -202,7 +202,7 @@ impl<'a> Fields<'a> {
                         .iter()
                         .any(|word| contains_ignore_case(name, word)) =>
                 {
-                    is_unambiguous = false
+                    is_unambiguous = false;
                 }
                 Value::Flag(flag) => {
                     all.push(flag);

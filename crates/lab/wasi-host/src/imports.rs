@@ -88,8 +88,8 @@ pub enum ImportError {
 ///
 /// # Errors
 ///
-/// Returns [`Refused::Forbidden`] for the first import that is not allowed, or [`Refused::NoKit`]
-/// if the module imports none of the kit's functions.
+/// Returns [`ImportError::Forbidden`] for the first import that is not allowed, or
+/// [`ImportError::NoKit`] if the module imports none of the kit's functions.
 pub fn check_imports(imports: &[Import]) -> Result<(), ImportError> {
     let is_allowed = |import: &&Import| match import.module.as_str() {
         WASI => WASI_FUNCTIONS.contains(&import.name.as_str()),

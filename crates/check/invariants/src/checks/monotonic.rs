@@ -275,6 +275,23 @@ mod tests {
         );
     }
 
+    /// Returns a write of peer 4's region metadata with these members.
+    fn region_write(peers: &[PeerMeta]) -> DiskChange {
+        DiskChange {
+            peer: Some(PeerOnDisk::Present {
+                peer: peer(4),
+                region: Region {
+                    id: REGION,
+                    start: Bytes::new(),
+                    end: Bytes::new(),
+                    epoch: RegionEpoch::default(),
+                    peers: peers.to_vec(),
+                },
+            }),
+            ..DiskChange::default()
+        }
+    }
+
     #[test]
     fn split_replacing_empty_peer_keeps_its_vote() {
         let mut cluster = TestCluster::settled();
@@ -326,28 +343,15 @@ mod tests {
         cluster
             .report_fact(4, kept.clone())
             .expect("the split may initialize the peer");
-        let written = |peers: &[PeerMeta]| DiskChange {
-            peer: Some(PeerOnDisk::Present {
-                peer: peer(4),
-                region: Region {
-                    id: REGION,
-                    start: Bytes::new(),
-                    end: Bytes::new(),
-                    epoch: RegionEpoch::default(),
-                    peers: peers.to_vec(),
-                },
-            }),
-            ..DiskChange::default()
-        };
         cluster
-            .report_disk_write(4, written(&[]))
+            .report_disk_write(4, region_write(&[]))
             .expect("the empty peer may write");
         cluster
             .clone()
             .report_fact(4, kept.clone())
             .expect("the peer is still uninitialized");
         let (id, store) = (peer(4), StoreId::new(4));
-        let created = cluster.report_disk_write(4, written(&[PeerMeta { id, store }]));
+        let created = cluster.report_disk_write(4, region_write(&[PeerMeta { id, store }]));
         created.expect("the split may initialize the peer");
         assert_eq!(
             expect_violation(cluster.report_fact(4, kept)),

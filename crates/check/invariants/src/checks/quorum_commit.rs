@@ -175,7 +175,7 @@ mod tests {
             .expect("the removal should pass");
         cluster
             .clone()
-            .counted(1, last)
+            .report_quorum_commit(1, last)
             .expect("two of three peers had the entry");
         let later = cluster.append(1, EntryKind::Normal);
         cluster.persist(1);
@@ -200,7 +200,7 @@ mod tests {
         cluster.follow_leader(4, 1, 1);
         cluster.replicate(1, 2);
         cluster.replicate(1, 3);
-        let outcome = cluster.clone().counted(1, last);
+        let outcome = cluster.clone().report_quorum_commit(1, last);
         assert_eq!(expect_violation(outcome), Invariant::CommittedOnQuorum);
         cluster.replicate(1, 4);
         cluster

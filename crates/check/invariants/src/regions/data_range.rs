@@ -141,7 +141,7 @@ mod tests {
     }
 
     /// Returns a disk with two regions split at "m", holding the keys "a" and "x".
-    fn on_disk_write() -> DataRanges {
+    fn two_region_disk() -> DataRanges {
         let mut ranges = DataRanges::default();
         for region in [region(1, "", "m", (1, 2)), region(2, "m", "", (1, 2))] {
             ranges.on_disk_write(S1, &peer_write(&region));

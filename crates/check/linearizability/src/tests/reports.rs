@@ -21,7 +21,7 @@ fn rejects_overlapping_operations_of_one_client() {
         operation: 1,
         earlier: 2,
         invoked: 7,
-        busy: 8,
+        earlier_returned: 8,
     };
     assert_eq!(overlap, expected);
     let twice = error(&[put(1, "a", 5, 8), put(1, "a", 5, 8)]);

@@ -203,7 +203,7 @@ fn check_invariants(label: String) -> Observer {
             }
         };
         match store_event {
-            StoreEvent::Request(request) => observe(Observation::Asked(request)),
+            StoreEvent::Request(request) => observe(Observation::Request(request)),
             StoreEvent::Output(output) => {
                 for fact in &output.facts {
                     observe(Observation::Fact(fact));
@@ -212,7 +212,7 @@ fn check_invariants(label: String) -> Observer {
                     observe(Observation::Sent(message));
                 }
                 for reply in &output.replies {
-                    observe(Observation::Answered(reply));
+                    observe(Observation::Reply(reply));
                 }
             }
             StoreEvent::Written(write) => {

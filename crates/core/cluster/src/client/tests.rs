@@ -349,21 +349,21 @@ fn new_client_probes_before_first_command() {
 /// probe responses must not send it a second time.
 #[test]
 fn late_probe_response_does_not_resend_command() {
-    let mut bench = Bench::new();
-    bench.settings.scheduler = true;
-    bench.client.routes = Routes::default();
-    let id = bench.put(None);
+    let mut fixture = Fixture::new();
+    fixture.settings.scheduler = true;
+    fixture.client.routes = Routes::default();
+    let id = fixture.put(None);
     // The scheduler is slow, so the client starts to probe.
-    let [first, second, _] = bench.questions();
-    bench.answer(StoreId::new(1), first, leader_answer());
+    let [first, second, _] = fixture.take_probes();
+    fixture.reply(StoreId::new(1), first, leader_response());
     let route = Some(types::scheduler::Route {
         region: region(1, "", "", 0),
         leader: Some(peer(1)),
     });
-    bench.with(|client, ctx| client.routed(RouteReply { id: first, route }, ctx));
-    assert_eq!(bench.client.operations[&id].frame.sendings, 1);
-    bench.answer(StoreId::new(2), second, Err(not_leader(Some(1))));
-    assert_eq!(bench.client.operations[&id].frame.sendings, 1);
+    fixture.with_client(|client, ctx| client.routed(RouteReply { id: first, route }, ctx));
+    assert_eq!(fixture.client.operations[&id].frame.sendings, 1);
+    fixture.reply(StoreId::new(2), second, Err(not_leader(Some(1))));
+    assert_eq!(fixture.client.operations[&id].frame.sendings, 1);
 }
 
 #[test]

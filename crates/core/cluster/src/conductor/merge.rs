@@ -201,7 +201,7 @@ impl Conductor {
         self.projection.on_process_end(store, pending_write);
         self.admin.on_process_end(store, self.now);
         self.notify_monitor(|invariant_monitor, moment| {
-            invariant_monitor.on_process_end(moment, store)
+            invariant_monitor.on_process_end(moment, store);
         });
         self.effects.push(HostEffect::Crash { store });
     }

@@ -159,7 +159,7 @@ impl Conductor {
             Event::Message(flight) => self.deliver_message(*flight, pending_requests),
             Event::Durable { store, cycle } => self.finish_write(store, cycle, pending_requests),
             Event::LateOutput { store, output } => {
-                self.merge_late_output(store, output, pending_requests)
+                self.merge_late_output(store, output, pending_requests);
             }
             Event::Request { request, .. } if self.drops_client_message(request.id, false) => {}
             Event::Request { store, request } => {

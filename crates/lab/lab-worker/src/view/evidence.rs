@@ -58,7 +58,7 @@ fn build_facts(evidence: &Evidence, us: u64) -> Vec<Fact> {
         _ => Vec::new(),
     };
     add("fact-log", &[Subject::Log, Subject::VoteAndLog], log);
-    let persisted = evidence.saved_span.iter().map(saved_span);
+    let persisted = evidence.saved.iter().map(saved_span);
     add("fact-saved", &[], persisted.collect());
     let subjects = [Subject::Effect];
     match &evidence.effect {

@@ -130,7 +130,7 @@ impl ExplanationBuilder<'_> {
         let (first, second) = violation.steps;
         match violation.anomaly {
             Anomaly::VotedTwice { term, to, then } => {
-                self.explain_double_vote(violation, (term, to, then))
+                self.explain_double_vote(violation, (term, to, then));
             }
             Anomaly::LeadsOnOthersVotes { term, to } => {
                 // A candidate that does not record its own vote can grant it to another as leader.
@@ -658,7 +658,7 @@ impl ExplanationBuilder<'_> {
             let sets = |field| reported.as_ref()?.causes.assignment(field);
             match (sets(Field::Applied), sets(Field::Commit)) {
                 (None, Some(_)) => {
-                    self.add(state, Event::LowersCommit { to }, Field::Commit, false)
+                    self.add(state, Event::LowersCommit { to }, Field::Commit, false);
                 }
                 _ => self.add(state, Event::LowersApplied { to }, Field::Applied, false),
             }

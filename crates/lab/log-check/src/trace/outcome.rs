@@ -88,7 +88,7 @@ impl TraceViolation {
             }
             // The trace also reports a negative index as 0.
             Anomaly::CommitDecreased { to: 0, .. } => {
-                title.key = "rule-commit-decreased-to-none".into()
+                title.key = "rule-commit-decreased-to-none".into();
             }
             _ => {}
         }

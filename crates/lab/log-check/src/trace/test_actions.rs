@@ -47,7 +47,7 @@ pub struct TestActions {
 impl TestActions {
     /// Applies the next event of a run.
     pub fn record(&mut self, timed: &Timed<'_>) {
-        if let Some(fault) = self.to_fault(&timed.line, timed.group) {
+        if let Some(fault) = self.track_fault(&timed.line, timed.group) {
             self.push(timed.us, fault, timed.line.test_location());
         }
     }
@@ -58,7 +58,7 @@ impl TestActions {
         &self.all[..self.all.partition_point(|action| action.us <= us)]
     }
 
-    fn to_fault(&mut self, line: &Line<'_>, group: u32) -> Option<Fault> {
+    fn track_fault(&mut self, line: &Line<'_>, group: u32) -> Option<Fault> {
         match *line {
             Line::Crash { server, .. } => {
                 let store = store_of(server);

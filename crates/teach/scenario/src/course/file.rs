@@ -70,7 +70,7 @@ struct StepTemplate {
     #[serde(rename = "do")]
     lines: Vec<String>,
     /// Number of times to run the lines.
-    #[serde(default = "once")]
+    #[serde(default = "default_times")]
     times: usize,
     /// If set, the step is included only when this fault is enabled.
     only: Option<String>,

@@ -148,7 +148,7 @@ impl Inspector {
             Ok(Answer::Hashes(hashes)) => self.hashes = Some(hashes),
             Ok(Answer::Recording(_) | Answer::Disks(_)) => return false,
             Err(_) if is_transient && self.missed_queries < MAX_MISSED_QUERIES => {
-                self.missed_queries += 1
+                self.missed_queries += 1;
             }
             Err(error) => self.error = Some(error),
         }

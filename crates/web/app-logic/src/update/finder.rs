@@ -71,7 +71,7 @@ impl State {
     pub(crate) fn on_finder_response(&mut self, answer: Result<Answer, String>) {
         match answer {
             Ok(answer) if answer.number == self.finder.query_number => {
-                self.finder.set_answer(answer)
+                self.finder.set_answer(answer);
             }
             // The answer is outdated: the user has changed the text.
             Ok(_) => {}

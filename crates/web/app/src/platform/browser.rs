@@ -272,7 +272,7 @@ pub fn run_effects(effect: &Effect) {
             set_root_attribute("lang", lang.name());
         }
         Effect::Letters(on) => {
-            save_preference(LETTER_SHORTCUTS_KEY, if *on { "on" } else { "off" })
+            save_preference(LETTER_SHORTCUTS_KEY, if *on { "on" } else { "off" });
         }
         Effect::Projector(on) => {
             save_preference(PROJECTOR_KEY, if *on { "on" } else { "off" });

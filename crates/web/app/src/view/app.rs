@@ -450,7 +450,7 @@ impl App {
                 Effect::AdvancePlayback => {
                     let page = self.page.clone();
                     browser::set_timeout(PLAYBACK_STEP_MS, move || {
-                        page.emit(PageEvent::AdvancePlayback)
+                        page.emit(PageEvent::AdvancePlayback);
                     });
                 }
                 Effect::Lesson(message) => {
@@ -612,7 +612,7 @@ impl App {
         }
         match (&now, &self.last_overlay) {
             ((Some(overlay), _), (before, _)) if before.as_ref() != Some(overlay) => {
-                self.before.enter()
+                self.before.enter();
             }
             ((None, _), (Some(_), _)) => self.before.leave(),
             ((None, true), (_, false)) => focus::enter_blocking_screen(),

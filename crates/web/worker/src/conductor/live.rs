@@ -30,7 +30,7 @@ use super::{
     open::ClusterHandle,
     queries::PendingQueries,
     replay_worker::ReplayWorker,
-    runs,
+    running_after,
     script::{ScriptProgress, Scripts},
     send_notice, to_store_message,
 };
@@ -266,7 +266,7 @@ impl Live {
             Run::Step => self.steps += u32::from(!self.clock.is_running()),
             Run::Play | Run::Pause | Run::Until(_) => {}
         }
-        if let Some(running) = runs(run) {
+        if let Some(running) = running_after(run) {
             self.conductor.run_until(match run {
                 Run::Until(until) => Some(until),
                 Run::Play | Run::Pause | Run::Step | Run::Speed(_) => None,

@@ -145,7 +145,7 @@ impl TrialRun {
         match transferee {
             Transferee::Connected => {}
             Transferee::CannotReceive => {
-                self.block(others.map(|other| (other, target)).collect(), 2)
+                self.block(others.map(|other| (other, target)).collect(), 2);
             }
             Transferee::CannotSend => self.block(others.map(|other| (target, other)).collect(), 2),
         }
