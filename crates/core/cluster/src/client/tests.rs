@@ -360,7 +360,7 @@ fn late_probe_response_does_not_resend_command() {
         region: region(1, "", "", 0),
         leader: Some(peer(1)),
     });
-    fixture.with_client(|client, ctx| client.routed(RouteReply { id: first, route }, ctx));
+    fixture.with_client(|client, ctx| client.on_route_reply(RouteReply { id: first, route }, ctx));
     assert_eq!(fixture.client.operations[&id].frame.sendings, 1);
     fixture.reply(StoreId::new(2), second, Err(not_leader(Some(1))));
     assert_eq!(fixture.client.operations[&id].frame.sendings, 1);

@@ -52,7 +52,7 @@ pub(super) fn open(
             Ok(_) => {}
             // Do not fall back: a new cluster would overwrite the saved one.
             Err(reason) if handle.db.is_some() => {
-                host.fail_open(handle, OpenError::Corrupt { reason })
+                host.fail_open(handle, OpenError::Corrupt { reason });
             }
             Err(reason) => {
                 host.recording.take();
