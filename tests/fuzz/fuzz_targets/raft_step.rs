@@ -1,9 +1,8 @@
-//! Sends arbitrary messages to a peer, in the sequences of `tests/hostile`. Run with `cargo
-//! +nightly fuzz run step` in `crates/core/raft`.
+//! Sends arbitrary messages to a peer, using the generator of the `hostile` tests in `raft`.
 
 #![no_main]
 
-#[path = "../../tests/hostile/sequence.rs"]
+#[path = "../../../crates/core/raft/tests/hostile/sequence.rs"]
 mod sequence;
 
 use libfuzzer_sys::fuzz_target;

@@ -1,5 +1,4 @@
-//! Decodes arbitrary bytes as a message. Run with `cargo +nightly fuzz run decode` in
-//! `crates/core/raft`.
+//! Decodes arbitrary bytes as a Raft message.
 
 #![no_main]
 

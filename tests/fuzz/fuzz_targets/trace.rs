@@ -1,0 +1,36 @@
+//! Checks a student's log or trace, and plays it on the stage.
+
+#![no_main]
+
+use lab::SavedRun;
+use lab_worker::Player;
+use libfuzzer_sys::fuzz_target;
+use log_check::LogCheck;
+use protocol::{Goal, OtherRun, ReplayJob, ToConductor};
+use types::{id::RegionId, time::VirtualTime};
+
+fuzz_target!(|bytes: &[u8]| {
+    let _ = SavedRun::read(bytes);
+
+    let mut check = LogCheck::new();
+    check.start_file("fuzz.log");
+    check.read(bytes);
+    check.finish_file();
+    let _ = check.report(&mut |_| Vec::new());
+
+    let mut player = Player::default();
+    let run = OtherRun::Trace {
+        lines: bytes.to_vec(),
+        at: VirtualTime::ZERO,
+        server: None,
+        entry: 0,
+        schedule: None,
+    };
+    player.handle_message(ToConductor::Watch { id: 0, run });
+    let end = Goal::Time(cluster::MAX_INSTANT);
+    for to in [Goal::Forward, Goal::Forward, end, Goal::Back] {
+        let region = RegionId::new(1);
+        let job = ReplayJob::Go { to, region };
+        player.handle_message(ToConductor::Replay { id: 1, job });
+    }
+});
