@@ -123,6 +123,10 @@
 #![deny(clippy::float_arithmetic)]
 
 #[macro_use]
+#[cfg(all(test, target_arch = "wasm32"))]
+#[macro_use(test)]
+extern crate wasm_test as wasm_bindgen_test;
+
 pub mod rules;
 
 mod change;

@@ -94,6 +94,10 @@
 
 #![deny(clippy::float_arithmetic)]
 
+#[cfg(all(test, target_arch = "wasm32"))]
+#[macro_use(test)]
+extern crate wasm_test as wasm_bindgen_test;
+
 mod apply;
 pub mod audit;
 mod boot;

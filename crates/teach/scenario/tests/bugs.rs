@@ -109,7 +109,7 @@ fn every_demo_shows_its_bug() {
 }
 
 #[test]
-#[ignore = "slow: runs additional seeds"]
+#[ignore = "slow: more seeds"]
 fn every_demo_shows_its_bug_with_further_seeds() {
     assert_demos_show_bugs(SEED_COUNTS.0 + 1..=SEED_COUNTS.1);
 }

@@ -4,13 +4,17 @@
 //! Each test must pass with the seed that the page uses, or with `COURSE_SEEDS` seeds if that is
 //! set. With the injected bug from its definition, it must fail at the specified step.
 
-// Unlike the library, tests may read files and access the environment.
+// Unlike the library, tests may read environment variables.
 #![allow(clippy::disallowed_methods)]
+
+#[cfg(target_arch = "wasm32")]
+#[macro_use(test)]
+extern crate wasm_test as wasm_bindgen_test;
 
 #[path = "../../../check/mutants/tests/support/mod.rs"]
 mod support;
 
-use std::{collections::BTreeSet, path::Path};
+use std::collections::BTreeSet;
 
 use cluster::{Server, replay::replay};
 use mutants::RULE_REGISTRIES;
@@ -27,8 +31,6 @@ use types::{
 
 /// Timeout for replicas to converge after all faults are cleared, in virtual milliseconds.
 const CONVERGENCE_TIMEOUT_MS: u64 = 20_000;
-
-use support::on_two_threads;
 
 macro_rules! tests {
     ($($course:ident: $($name:ident)*;)*) => {
@@ -78,24 +80,21 @@ tests! {
         snapshot_unreliable_recover_concurrent_partition_linearizable_3b;
 }
 
-fn repo_root() -> &'static Path {
-    Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../.."))
-}
-
-fn read_repo_file(name: &str) -> String {
-    std::fs::read_to_string(repo_root().join(name))
-        .unwrap_or_else(|error| panic!("{name}: {error}"))
-}
+// The files are embedded because a browser has no file system.
+const FILES: [(&str, &str); 2] = [
+    (
+        "tinykv.toml",
+        include_str!("../../../../www/scenarios/course/tinykv.toml"),
+    ),
+    (
+        "mit6824.toml",
+        include_str!("../../../../www/scenarios/course/mit6824.toml"),
+    ),
+];
 
 fn load_tests() -> Vec<CourseTest> {
-    let files = ["tinykv.toml", "mit6824.toml"].map(|name| {
-        let tests = read(
-            name,
-            &read_repo_file(&format!("www/scenarios/course/{name}")),
-        );
-        tests.unwrap_or_else(|error| panic!("{error}"))
-    });
-    files.concat()
+    let load = |(name, text)| read(name, text).unwrap_or_else(|error| panic!("{error}"));
+    FILES.map(load).concat()
 }
 
 /// Normalizes a test name: both `TestPersist12C` and `persist1_2c` become `persist12c`.
@@ -139,9 +138,9 @@ fn assert_fails_only_with_bug(name: &str) {
 }
 
 #[test]
-#[ignore = "slow: runs additional seeds"]
+#[ignore = "slow: more seeds"]
 fn every_test_passes_with_another_seed() {
-    on_two_threads(load_tests(), |test| {
+    support::on_two_threads(load_tests(), |test| {
         let seed = test.bug.as_ref().map_or(1, |bug| bug.seed) + 1;
         let result =
             run_test_with(&test, None, seed, RULE_REGISTRIES).unwrap_or_else(|e| panic!("{e}"));
@@ -226,7 +225,7 @@ fn every_course_test_is_run_and_documented() {
     let declared: BTreeSet<String> = TEST_NAMES.iter().map(|name| normalize_name(name)).collect();
     assert_eq!(found, declared);
     assert_eq!(found.len(), tests.len(), "duplicate test name");
-    let page = read_repo_file("docs/reference/course-tests.md");
+    let page = include_str!("../../../../docs/reference/course-tests.md");
     let documented: Vec<&str> = page
         .lines()
         .filter(|line| line.starts_with("| Test"))

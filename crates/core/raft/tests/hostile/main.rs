@@ -1,6 +1,10 @@
 //! Randomized robustness tests: random byte strings for the decoder, and up to 20,000 sequences of
-//! 200 random messages for peers of every preset. `fuzz/` runs the same sequences with a
-//! coverage-guided fuzzer.
+//! 200 random messages for peers of every preset. `tests/fuzz` runs the same sequences with
+//! a coverage-guided fuzzer.
+
+#[cfg(target_arch = "wasm32")]
+#[macro_use(test)]
+extern crate wasm_test as wasm_bindgen_test;
 
 mod sequence;
 
@@ -27,47 +31,31 @@ impl RandomSource for SeededRng {
     }
 }
 
-/// Runs 2,000 sequences for each value in `thousands`, split across two threads.
-fn run_sequences(thousands: std::ops::Range<u64>) {
-    let halves: Vec<Counts> = std::thread::scope(|scope| {
-        let half = |from: u64| {
-            let seeds = thousands.clone().flat_map(move |nth| {
-                let first = nth * 1_000 + from;
-                first..first + 1_000
-            });
-            move || {
-                seeds.fold(Counts::default(), |mut sum, seed| {
-                    let counts = sequence::run(&mut SeededRng::new(seed), 200);
-                    sum.accepted += counts.accepted;
-                    sum.rejected += counts.rejected;
-                    sum.as_leader += counts.as_leader;
-                    sum
-                })
-            }
-        };
-        let halves = [scope.spawn(half(0)), scope.spawn(half(1 << 32))];
-        halves
-            .map(|half| half.join().expect("thread panicked"))
-            .into()
-    });
-    for counts in halves {
-        // Checks that the sequences were not trivial.
-        let thousands = thousands.end - thousands.start;
-        assert!(counts.accepted > thousands * 50_000, "{counts:?}");
-        assert!(counts.rejected > thousands * 10_000, "{counts:?}");
-        assert!(counts.as_leader > thousands * 5_000, "{counts:?}");
+/// Runs one sequence for each seed.
+fn run_sequences(seeds: std::ops::Range<u64>) {
+    let mut total = Counts::default();
+    for seed in seeds.clone() {
+        let counts = sequence::run(&mut SeededRng::new(seed), 200);
+        total.accepted += counts.accepted;
+        total.rejected += counts.rejected;
+        total.as_leader += counts.as_leader;
     }
+    // Checks that the sequences were not trivial.
+    let sequences = seeds.end - seeds.start;
+    assert!(total.accepted > sequences * 50, "{total:?}");
+    assert!(total.rejected > sequences * 10, "{total:?}");
+    assert!(total.as_leader > sequences * 5, "{total:?}");
 }
 
 #[test]
 fn random_message_sequences_preserve_invariants() {
-    run_sequences(0..2);
+    run_sequences(0..4_000);
 }
 
 #[test]
-#[ignore = "slow: runs more seeds"]
+#[ignore = "slow: more seeds"]
 fn random_message_sequences_with_more_seeds() {
-    run_sequences(2..10);
+    run_sequences(4_000..20_000);
 }
 
 /// Valid encoded messages for the test to corrupt.

@@ -1,5 +1,9 @@
 //! Tests of stores through `Store::handle`, their only entry point.
 
+#[cfg(target_arch = "wasm32")]
+#[macro_use(test)]
+extern crate wasm_test as wasm_bindgen_test;
+
 mod audit;
 mod chaos;
 mod cluster;
