@@ -1,10 +1,14 @@
-//! Tests of the engine compiled to WebAssembly. Under Node.js, they check that hashes match the
-//! native runs. In a browser worker, they test the IndexedDB disk.
+//! Tests of the engine in a browser: store workers, IndexedDB, and hashes that must match the
+//! native runs. They run in a dedicated worker.
 //!
-//! Run them with `cargo xtask test --only node,chromium`.
+//! Run them with `cargo test --target wasm32-unknown-unknown -p tests --test wasm`.
 
 #![cfg(target_arch = "wasm32")]
 
 mod disk;
 mod fresh;
 mod golden;
+mod live_cluster;
+mod operations;
+
+wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_dedicated_worker);

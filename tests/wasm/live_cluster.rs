@@ -1,0 +1,291 @@
+//! A cluster with a real conductor worker, real store workers and IndexedDB, but without the page.
+
+use std::{cell::RefCell, collections::BTreeMap, fmt::Debug, rc::Rc};
+
+use gloo_timers::future::TimeoutFuture;
+use port::Client;
+use protocol::{AskId, BUILD, ClusterName, DiskKind, FromConductor, Run, ToConductor};
+use raftstore::rows::{self, ApplyState, Content, RaftState, RegionState};
+use types::{
+    action::{Acted, Action, Misuse},
+    admin::AdminState,
+    disk::RowKey,
+    frame::{Frame, Life, OperationState},
+    id::{RegionId, StoreId},
+    raft::{LogIndex, Role},
+    settings::Settings,
+    store::{AdminCommand, AdminRequest, ColumnFamily, Command, CommandResult},
+};
+use wasm_bindgen::prelude::wasm_bindgen;
+use worker::{
+    disk::{Disk, Durability},
+    locks,
+};
+
+/// The region that every cluster starts with.
+pub(crate) const FIRST_REGION: RegionId = RegionId::new(1);
+
+/// Real-time limit for each wait, in microseconds.
+const TIMEOUT_US: u64 = 60_000_000;
+const POLL_INTERVAL_MS: u32 = 10;
+/// Virtual time runs four times as fast as real time.
+const SPEED_PERMILLE: u32 = 4_000;
+
+/// The entry point that `worker.js` calls.
+#[wasm_bindgen]
+pub fn start_worker() {
+    match port::role().as_str() {
+        "replay" => worker::start_replay(),
+        _ => worker::start(),
+    }
+}
+
+/// What the conductor has sent.
+#[derive(Default)]
+struct Inbox {
+    frame: Option<Box<Frame>>,
+    results: BTreeMap<AskId, Result<Acted, Misuse>>,
+    /// Violations, crashed workers and other unexpected messages.
+    errors: Vec<String>,
+}
+
+impl Inbox {
+    fn receive(&mut self, message: Result<FromConductor, port::Error>) {
+        match message {
+            Ok(FromConductor::Frame(frame)) => self.frame = Some(frame),
+            Ok(FromConductor::Acted { ask, result }) => drop(self.results.insert(ask, result)),
+            Ok(
+                FromConductor::Hello { .. }
+                | FromConductor::Opened {
+                    disks: DiskKind::IndexedDb,
+                    ..
+                },
+            ) => {}
+            other => self.errors.push(format!("{other:?}")),
+        }
+    }
+}
+
+/// A running cluster. Dropping it terminates its workers.
+pub(crate) struct LiveCluster {
+    name: ClusterName,
+    conductor: Client<ToConductor, FromConductor>,
+    inbox: Rc<RefCell<Inbox>>,
+}
+
+impl LiveCluster {
+    /// Creates a cluster with a unique `name`, and waits for its first leader.
+    pub(crate) async fn start(name: &str, settings: Settings) -> Self {
+        let worker = port::spawn("conductor", "/wasm/worker.js").expect("the worker starts");
+        let inbox = Rc::new(RefCell::new(Inbox::default()));
+        let receiver = Rc::clone(&inbox);
+        let conductor = Client::new(worker, move |message| {
+            receiver.borrow_mut().receive(message);
+        });
+        let name = ClusterName::try_from(name.to_owned()).expect("the name is valid");
+        conductor.send(&ToConductor::Open {
+            build: BUILD.to_owned(),
+            cluster: name.clone(),
+            settings,
+            take_over: false,
+            is_paused: false,
+            recording: None,
+        });
+        conductor.send(&ToConductor::Run(Run::Speed(SPEED_PERMILLE)));
+        let cluster = Self {
+            name,
+            conductor,
+            inbox,
+        };
+        cluster.leader().await;
+        cluster
+    }
+
+    /// Calls `probe` until it returns `Ok`.
+    async fn poll<T, E: Debug>(&self, what: &str, probe: impl AsyncFn() -> Result<T, E>) -> T {
+        let deadline = port::real_us() + TIMEOUT_US;
+        loop {
+            let errors = self.inbox.borrow().errors.clone();
+            assert!(errors.is_empty(), "while waiting for {what}: {errors:?}");
+            match probe().await {
+                Ok(found) => return found,
+                Err(last) => assert!(port::real_us() < deadline, "no {what}: {last:?}"),
+            }
+            self.conductor.send(&ToConductor::Credit);
+            TimeoutFuture::new(POLL_INTERVAL_MS).await;
+        }
+    }
+
+    /// Waits for a frame in which `find` returns a value.
+    pub(crate) async fn wait<T>(&self, what: &str, find: impl Fn(&Frame) -> Option<T>) -> T {
+        let probe = async || {
+            let frame = self.inbox.borrow().frame.clone();
+            frame.as_deref().and_then(&find).ok_or(frame)
+        };
+        self.poll(what, probe).await
+    }
+
+    /// Waits until the rows in a store's database satisfy `check`, and returns them.
+    pub(crate) async fn wait_for_rows(
+        &self,
+        store: StoreId,
+        check: impl Fn(&Rows) -> bool,
+    ) -> Rows {
+        let probe = async || match self.rows(store).await {
+            rows if check(&rows) => Ok(rows),
+            rows => Err(rows),
+        };
+        self.poll(&format!("expected rows on {store}"), probe).await
+    }
+
+    /// Reads a store's database directly, without asking a worker.
+    pub(crate) async fn rows(&self, store: StoreId) -> Rows {
+        let name = locks::store_name(&self.name, store);
+        let disk = Disk::open(&name, Durability::Relaxed).await;
+        let image = disk.expect("the database opens").load().await;
+        let rows = image.expect("the database loads").rows.into_iter();
+        let decode = |row| (rows::decode(&row).expect("the row is valid"), row);
+        Rows(
+            rows.map(decode)
+                .map(|(content, row)| (row.key, content))
+                .collect(),
+        )
+    }
+
+    /// Executes an action, and waits until frames show the state after it.
+    pub(crate) async fn act(&self, action: Action) -> Acted {
+        let ask = self.inbox.borrow().results.len() as AskId;
+        self.conductor.send(&ToConductor::Act { ask, action });
+        let result = async || self.inbox.borrow().results.get(&ask).cloned().ok_or(());
+        let result = self.poll("result of the action", result).await;
+        self.inbox.borrow_mut().frame = None;
+        result.expect("the action is valid")
+    }
+
+    /// Sends an admin command for the first region to a store, and waits until it has succeeded.
+    pub(crate) async fn admin(&self, store: StoreId, command: AdminCommand) {
+        let region = FIRST_REGION;
+        let request = AdminRequest { region, command };
+        self.complete(Action::Admin { store, request }).await;
+    }
+
+    /// Executes an administrative action, and waits until it has succeeded.
+    pub(crate) async fn complete(&self, action: Action) {
+        self.act(action).await;
+        let outcome = |frame: &Frame| {
+            let state = frame.admin.last()?.state;
+            (state != AdminState::Pending).then_some(state)
+        };
+        assert_eq!(self.wait("outcome", outcome).await, AdminState::Done);
+    }
+
+    async fn submit(&self, command: Command) -> CommandResult {
+        self.act(Action::Submit { command, via: None }).await;
+        let response = |frame: &Frame| match &frame.operations.last()?.state {
+            OperationState::Done { result, .. } => Some(result.clone()),
+            _ => None,
+        };
+        self.wait("response", response).await
+    }
+
+    pub(crate) async fn put(&self, key: &'static str, value: &'static str) {
+        self.submit(Command::put(key, value)).await;
+    }
+
+    /// Asserts that a client reads `value` from `key`.
+    pub(crate) async fn assert_value(&self, key: &'static str, value: &'static str) {
+        let value = Some(value.into());
+        let result = self.submit(Command::get(key)).await;
+        assert_eq!(result, CommandResult::Get { value });
+    }
+
+    /// Waits for a leader of the first region that has committed its whole log.
+    pub(crate) async fn leader(&self) -> StoreId {
+        let leader = |frame: &Frame| {
+            let running = frame.stores.iter().filter(|store| store.life == Life::Up);
+            let leaders = running.filter(|store| store.role == Role::Leader);
+            let leader = leaders.max_by_key(|store| store.term)?;
+            (leader.commit == leader.last.index).then_some(leader.id)
+        };
+        self.wait("leader", leader).await
+    }
+
+    /// Terminates the workers of these stores, and then starts new ones on the same databases.
+    pub(crate) async fn restart(&self, stores: &[StoreId]) {
+        for &store in stores {
+            self.act(Action::Crash { store }).await;
+        }
+        for &store in stores {
+            self.start_store(store).await;
+        }
+    }
+
+    /// Starts a crashed store, and waits until it has loaded its database.
+    pub(crate) async fn start_store(&self, store: StoreId) {
+        self.act(Action::Start { store }).await;
+        let is_up = |frame: &Frame| {
+            let found = frame.stores.iter().find(|found| found.id == store)?;
+            (found.life == Life::Up).then_some(())
+        };
+        self.wait("restart", is_up).await;
+    }
+}
+
+/// The decoded rows of one database.
+#[derive(Debug)]
+pub(crate) struct Rows(BTreeMap<RowKey, Content>);
+
+impl Rows {
+    pub(crate) fn has_value(&self, key: &'static str, value: &'static str) -> bool {
+        let (cf, key) = (ColumnFamily::Default, key.into());
+        self.0.get(&RowKey::Data { cf, key }) == Some(&Content::Data(value.into()))
+    }
+
+    /// The number of rows with user data.
+    pub(crate) fn data_len(&self) -> usize {
+        let is_data = |key: &&RowKey| matches!(key, RowKey::Data { .. });
+        self.0.keys().filter(is_data).count()
+    }
+
+    /// The number of rows of a snapshot that is not installed yet.
+    pub(crate) fn snapshot_len(&self) -> usize {
+        let is_snapshot = |key: &&RowKey| matches!(key, RowKey::Snapshot { .. });
+        self.0.keys().filter(is_snapshot).count()
+    }
+
+    /// The indexes of the entries in all log rows.
+    pub(crate) fn log(&self) -> Vec<LogIndex> {
+        let entries = self.0.values().flat_map(|content| match content {
+            Content::RaftLog(run) => run.entries.as_slice(),
+            _ => &[],
+        });
+        entries.map(|entry| entry.index).collect()
+    }
+
+    /// The Raft state of the first region.
+    pub(crate) fn raft_state(&self) -> RaftState {
+        let region = FIRST_REGION;
+        match self.0.get(&RowKey::RaftState { region }) {
+            Some(Content::RaftState(state)) => *state,
+            other => panic!("expected a Raft state, found {other:?}"),
+        }
+    }
+
+    /// The apply state of the first region.
+    pub(crate) fn apply_state(&self) -> ApplyState {
+        let region = FIRST_REGION;
+        match self.0.get(&RowKey::ApplyState { region }) {
+            Some(Content::ApplyState(state)) => *state,
+            other => panic!("expected an apply state, found {other:?}"),
+        }
+    }
+
+    /// The states of all regions, by ID.
+    pub(crate) fn regions(&self) -> Vec<&RegionState> {
+        let states = self.0.values().filter_map(|content| match content {
+            Content::RegionState(state) => Some(&**state),
+            _ => None,
+        });
+        states.collect()
+    }
+}

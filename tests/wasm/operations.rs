@@ -1,0 +1,204 @@
+//! The six operations on real store workers. Each test checks the rows in IndexedDB, restarts the
+//! workers, and checks the rows again.
+
+use raftstore::rows::PeerState;
+use types::{
+    action::Action, frame::Frame, id::StoreId, raft::Role, scheduler::OperatorRequest,
+    settings::Settings, store::AdminCommand,
+};
+use wasm_bindgen_test::wasm_bindgen_test;
+
+use crate::live_cluster::{FIRST_REGION, LiveCluster, Rows};
+
+const STORES: [StoreId; 3] = [StoreId::new(1), StoreId::new(2), StoreId::new(3)];
+
+/// Three replicas on `stores` stores. The timeouts are long, so that a busy machine causes neither
+/// an election nor an abandoned write.
+fn settings(stores: u64) -> Settings {
+    Settings {
+        stores,
+        replicas: 3,
+        election_ticks: 40,
+        client_timeout_ms: 600_000,
+        ..Settings::default()
+    }
+}
+
+fn others(store: StoreId) -> Vec<StoreId> {
+    STORES.into_iter().filter(|other| *other != store).collect()
+}
+
+/// Waits until the rows of `stores` satisfy `check`. Then restarts their workers, and asserts that
+/// the rows still do.
+async fn assert_durable(cluster: &LiveCluster, stores: &[StoreId], check: impl Fn(&Rows) -> bool) {
+    for &store in stores {
+        cluster.wait_for_rows(store, &check).await;
+    }
+    cluster.restart(stores).await;
+    for &store in stores {
+        let rows = cluster.rows(store).await;
+        assert!(check(&rows), "{store} after a restart: {rows:?}");
+    }
+}
+
+#[wasm_bindgen_test]
+async fn partitioned_leader_misses_write_until_healed() {
+    let cluster = LiveCluster::start("partition", settings(3)).await;
+    let isolated = cluster.leader().await;
+    let term = cluster.rows(isolated).await.raft_state().hard_state.term;
+    let majority = others(isolated);
+    let groups = vec![vec![isolated], majority.clone()];
+    cluster.act(Action::Partition { groups }).await;
+    let new_leader = |frame: &Frame| {
+        let mut stores = frame.stores.iter();
+        stores.find(|store| store.id != isolated && store.role == Role::Leader)?;
+        Some(())
+    };
+    cluster.wait("new leader", new_leader).await;
+    cluster.put("k", "v").await;
+    let has_write = |rows: &Rows| rows.has_value("k", "v") && rows.raft_state().last.term > term;
+    assert_durable(&cluster, &majority, has_write).await;
+    let lacks_write = |rows: &Rows| rows.data_len() == 0 && rows.raft_state().last.term == term;
+    assert_durable(&cluster, &[isolated], lacks_write).await;
+
+    cluster.act(Action::Heal).await;
+    assert_durable(&cluster, &[isolated], has_write).await;
+}
+
+#[wasm_bindgen_test]
+async fn crashed_store_keeps_its_rows_and_catches_up() {
+    let cluster = LiveCluster::start("crash", settings(3)).await;
+    let store = others(cluster.leader().await)[0];
+    cluster.put("before", "1").await;
+    let has_first_write = |rows: &Rows| rows.has_value("before", "1");
+    let before = cluster.wait_for_rows(store, has_first_write).await;
+    cluster.act(Action::Crash { store }).await;
+    cluster.put("after", "2").await;
+    let crashed = cluster.rows(store).await;
+    assert_eq!(crashed.raft_state().last, before.raft_state().last);
+    assert_eq!(crashed.data_len(), 1);
+
+    cluster.start_store(store).await;
+    let has_both = |rows: &Rows| has_first_write(rows) && rows.has_value("after", "2");
+    assert_durable(&cluster, &STORES, has_both).await;
+    cluster.assert_value("before", "1").await;
+}
+
+#[wasm_bindgen_test]
+async fn compaction_deletes_log_rows_and_keeps_data() {
+    let cluster = LiveCluster::start("compaction", settings(3)).await;
+    for key in ["a", "b", "c"] {
+        cluster.put(key, "v").await;
+    }
+    let leader = cluster.leader().await;
+    let before = cluster.rows(leader).await;
+    let last = before.raft_state().last;
+    assert!(before.log().contains(&last.index), "{before:?}");
+
+    let compact = AdminCommand::CompactLog { keep: 0 };
+    cluster.admin(leader, compact).await;
+    let is_compacted = |rows: &Rows| {
+        rows.apply_state().truncated == last
+            && rows.log().iter().all(|index| *index > last.index)
+            && rows.data_len() == 3
+    };
+    assert_durable(&cluster, &[leader], is_compacted).await;
+    cluster.assert_value("a", "v").await;
+}
+
+#[wasm_bindgen_test]
+async fn lagging_follower_installs_snapshot() {
+    let settings = Settings {
+        snapshot_chunk_bytes: 16,
+        ..settings(3)
+    };
+    let cluster = LiveCluster::start("snapshot", settings).await;
+    let leader = cluster.leader().await;
+    let [follower, other] = others(leader)[..] else {
+        unreachable!("there are three stores");
+    };
+    cluster.act(Action::Crash { store: follower }).await;
+    for key in ["a", "b", "c"] {
+        cluster.put(key, "a value of two chunks").await;
+    }
+    // Compact both logs, so that no leader can send the entries.
+    for store in [leader, other] {
+        let has_applied = |rows: &Rows| rows.data_len() == 3;
+        cluster.wait_for_rows(store, has_applied).await;
+        let compact = AdminCommand::CompactLog { keep: 0 };
+        cluster.admin(store, compact).await;
+    }
+    let last = cluster.rows(leader).await.raft_state().last;
+
+    cluster.start_store(follower).await;
+    let is_installed = |rows: &Rows| {
+        rows.apply_state().truncated.index >= last.index
+            && rows.regions()[0].state == PeerState::Normal
+            && rows.has_value("c", "a value of two chunks")
+            && rows.data_len() == 3
+            && rows.snapshot_len() == 0
+    };
+    assert_durable(&cluster, &[follower], is_installed).await;
+}
+
+#[wasm_bindgen_test]
+async fn membership_change_moves_replica_and_leaves_tombstone() {
+    let cluster = LiveCluster::start("membership", settings(4)).await;
+    cluster.put("k", "v").await;
+    let leader = cluster.leader().await;
+    let removed = others(leader)[0];
+    let mut voters = others(removed);
+    voters.push(StoreId::new(4));
+
+    let change = AdminCommand::ChangeVoters {
+        voters: voters.clone(),
+    };
+    cluster.admin(leader, change).await;
+    let is_member = |rows: &Rows| {
+        let is_changed = rows.regions().first().is_some_and(|state| {
+            let mut stores: Vec<_> = state.region.peers.iter().map(|peer| peer.store).collect();
+            stores.sort();
+            state.state == PeerState::Normal && !state.conf_state.is_joint() && stores == voters
+        });
+        is_changed && rows.has_value("k", "v")
+    };
+    let is_removed = |rows: &Rows| {
+        matches!(rows.regions()[0].state, PeerState::Tombstone { .. })
+            && rows.data_len() == 0
+            && rows.log().is_empty()
+    };
+    assert_durable(&cluster, &[removed], is_removed).await;
+    assert_durable(&cluster, &voters, is_member).await;
+    cluster.assert_value("k", "v").await;
+}
+
+#[wasm_bindgen_test]
+async fn split_persists_both_regions_on_every_store() {
+    let settings = Settings {
+        scheduler: true,
+        ..settings(3)
+    };
+    let cluster = LiveCluster::start("split", settings).await;
+    cluster.put("a", "left").await;
+    cluster.put("z", "right").await;
+    // The scheduler learns the region's size from its first heartbeat.
+    cluster
+        .wait("heartbeat", |frame| frame.regions[0].size)
+        .await;
+
+    let request = OperatorRequest::Split {
+        region: FIRST_REGION,
+        key: Some("m".into()),
+    };
+    cluster.complete(Action::Operator { request }).await;
+    let is_split = |rows: &Rows| {
+        let regions = rows.regions().into_iter().map(|state| &state.region);
+        let ranges = regions.map(|region| (&*region.start, &*region.end, region.epoch.version));
+        ranges.eq([(&b""[..], &b"m"[..], 2), (b"m", b"", 2)])
+            && rows.has_value("a", "left")
+            && rows.has_value("z", "right")
+    };
+    assert_durable(&cluster, &STORES, is_split).await;
+    cluster.assert_value("a", "left").await;
+    cluster.assert_value("z", "right").await;
+}
