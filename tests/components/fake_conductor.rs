@@ -1,0 +1,115 @@
+//! Stands in for the conductor's worker: the same engine, but synchronous and without real time.
+
+use cluster::{
+    HistoryJudge, Server,
+    sim::{Simulation, SimulationConfig},
+};
+use mutants::RULE_REGISTRIES;
+use protocol::{Answer, DiskKind, FromConductor, Query, QueryError, Run, ToConductor};
+use types::{frame::Pace, settings::Settings};
+
+/// Answers the page's messages. Replay jobs and scripts are ignored, because they need the replay
+/// worker.
+pub(crate) struct FakeConductor {
+    pub(crate) sim: Simulation<Server>,
+    pub(crate) pace: Pace,
+    history: HistoryJudge,
+    is_violated: bool,
+}
+
+impl FakeConductor {
+    pub(crate) fn new(settings: Settings, is_paused: bool) -> Self {
+        let mut config = SimulationConfig::without_faults(settings.seed);
+        config.cluster.settings = settings;
+        let mut sim = Simulation::with_setup(config, RULE_REGISTRIES);
+        sim.run_ms(0);
+        let pace = Pace {
+            running: !is_paused,
+            asked_permille: 1_000,
+            ..Pace::default()
+        };
+        Self {
+            sim,
+            pace,
+            history: HistoryJudge::new(true),
+            is_violated: false,
+        }
+    }
+
+    pub(crate) fn handle(&mut self, message: ToConductor) -> Option<FromConductor> {
+        match message {
+            ToConductor::Open {
+                cluster,
+                settings,
+                is_paused,
+                ..
+            } => {
+                *self = Self::new(settings, is_paused);
+                return Some(FromConductor::Opened {
+                    cluster,
+                    resumed: false,
+                    disks: DiskKind::Simulated,
+                });
+            }
+            ToConductor::Act { ask, action } => {
+                let result = self.sim.act(action);
+                return Some(FromConductor::Acted { ask, result });
+            }
+            ToConductor::Query { ask, query } => {
+                let result = self.answer(query);
+                return Some(FromConductor::Answer { ask, result });
+            }
+            ToConductor::Run(run) => self.run(run),
+            ToConductor::Show(region) => self.sim.conductor_mut().show(region),
+            _ => {}
+        }
+        None
+    }
+
+    fn run(&mut self, run: Run) {
+        let (running, until) = match run {
+            Run::Play => (true, None),
+            Run::Until(until) => (true, Some(until)),
+            Run::Pause => (false, None),
+            Run::Step => return self.sim.step(),
+            Run::Speed(permille) => return self.pace.asked_permille = permille,
+        };
+        self.pace.running = running;
+        self.sim.conductor_mut().run_until(until);
+    }
+
+    fn answer(&mut self, query: Query) -> Result<Answer, QueryError> {
+        match query {
+            Query::Store(store) => {
+                let running = self.sim.node(store).and_then(Server::store);
+                let view = running.ok_or(QueryError::Silent { store })?.view();
+                Ok(Answer::Store(Box::new(view)))
+            }
+            Query::Rows(store) => {
+                let disk = self.sim.disk(store);
+                let image = disk.ok_or(QueryError::NoSuchStore { store })?.image();
+                Ok(Answer::Rows(scheduler::rows_view(store, image)))
+            }
+            Query::Recording => Ok(Answer::Recording(self.sim.recording().to_vec())),
+            Query::Hashes | Query::Disks => panic!("component tests do not support {query:?}"),
+        }
+    }
+
+    /// Returns the next frame, preceded by the first violation if one has just occurred.
+    pub(crate) fn report(&mut self) -> Vec<FromConductor> {
+        let conductor = self.sim.conductor_mut();
+        let violation = conductor.violation().filter(|_| !self.is_violated).cloned();
+        self.is_violated |= violation.is_some();
+        self.pace.running &= !conductor.take_reached() && violation.is_none();
+        self.history.take(conductor.take_history());
+        let mut frame = conductor.frame();
+        frame.checks.history = self.history.check();
+        frame.pace = Pace {
+            reached_permille: self.pace.asked_permille * u32::from(self.pace.running),
+            ..self.pace.clone()
+        };
+        let violated = violation.map(|violation| FromConductor::Violated(Box::new(violation)));
+        let frame = FromConductor::Frame(Box::new(frame));
+        violated.into_iter().chain([frame]).collect()
+    }
+}

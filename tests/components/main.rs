@@ -1,0 +1,14 @@
+//! Component tests. They mount the Yew views in a browser, send DOM events, and check the DOM and
+//! the emitted actions. The cluster is simulated in the test and advances only when the test says
+//! so, which makes every run the same.
+//!
+//! Run them with `cargo test --target wasm32-unknown-unknown -p tests --test components`.
+
+#![cfg(target_arch = "wasm32")]
+
+mod fake_conductor;
+mod page;
+
+mod stage;
+
+wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);

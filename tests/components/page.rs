@@ -1,0 +1,409 @@
+//! Mounts the page's views with a given state, and interacts with them through DOM events.
+
+use std::{cell::RefCell, collections::VecDeque, rc::Rc};
+
+use app::{
+    platform::lab::Assets,
+    view::{self, context::ViewContext},
+};
+use app_logic::{
+    commands::shortcuts::{self, Focus, KeyPress},
+    i18n::{Lang, Locale},
+    state::{State, appearance::Theme, setup::Setup},
+    update::{Effect, Event as PageEvent, Msg},
+};
+use js_sys::{Function, Promise, Reflect};
+use protocol::{BUILD, FromConductor, ToConductor};
+use types::{
+    action::Action,
+    frame::{Frame, Life, OperationState},
+    id::StoreId,
+    raft::Role,
+    settings::Settings,
+    store::Command,
+};
+use wasm_bindgen::{JsCast, JsValue};
+use wasm_bindgen_futures::JsFuture;
+use web_sys::{Element, HtmlElement, MouseEvent, MouseEventInit};
+use yew::{AppHandle, prelude::*};
+
+use crate::fake_conductor::FakeConductor;
+
+/// Virtual time between two frames, in milliseconds.
+const FRAME_MS: u64 = 50;
+/// Virtual-time limit of [`Page::run_until`], in milliseconds.
+const TIMEOUT_MS: u64 = 60_000;
+
+macro_rules! locale {
+    ($lang:expr, $($file:literal),*) => {
+        Locale::read($lang, concat!($(include_str!(concat!("../../www/locales/", $file))),*))
+    };
+}
+
+/// Returns the CSS selector of the element with this test ID.
+pub(crate) fn by(id: &str) -> String {
+    format!("[data-testid='{id}']")
+}
+
+/// Returns the CSS selector of a store on the stage.
+pub(crate) fn store(id: StoreId) -> String {
+    format!("[data-testid='store'][data-store='{}']", id.get())
+}
+
+/// The state that the test and the mounted component share.
+struct Model {
+    state: State,
+    /// The messages that the views have emitted, and that the state has not handled yet.
+    emitted: VecDeque<Msg>,
+}
+
+#[derive(Properties)]
+struct RootProps {
+    model: Rc<RefCell<Model>>,
+}
+
+impl PartialEq for RootProps {
+    fn eq(&self, other: &Self) -> bool {
+        Rc::ptr_eq(&self.model, &other.model)
+    }
+}
+
+/// Renders the views as `App` does, but without workers, timers or global listeners. Its message is
+/// a function to call after the next render.
+struct Root {
+    on_rendered: Option<Function>,
+}
+
+impl Component for Root {
+    type Message = Function;
+    type Properties = RootProps;
+
+    fn create(_: &Context<Self>) -> Self {
+        Self { on_rendered: None }
+    }
+
+    fn update(&mut self, _: &Context<Self>, on_rendered: Function) -> bool {
+        self.on_rendered = Some(on_rendered);
+        true
+    }
+
+    fn view(&self, ctx: &Context<Self>) -> Html {
+        thread_local! {
+            static EN: Locale = locale!(Lang::En, "en.ftl", "more.en.ftl", "terms.en.ftl");
+            static ZH: Locale = locale!(Lang::Zh, "zh-CN.ftl", "more.zh-CN.ftl", "terms.zh-CN.ftl");
+        }
+        let model = Rc::clone(&ctx.props().model);
+        let send = Callback::from(move |msg| model.borrow_mut().emitted.push_back(msg));
+        let state = &ctx.props().model.borrow().state;
+        state.appearance.lang.pick(&EN, &ZH).with(|locale| {
+            view::page(ViewContext {
+                state,
+                words: locale,
+                terms: Some(locale),
+                lab: &Assets::default(),
+                send: &send,
+            })
+        })
+    }
+
+    fn rendered(&mut self, _: &Context<Self>, _: bool) {
+        if let Some(on_rendered) = self.on_rendered.take() {
+            let result = on_rendered.call0(&JsValue::NULL);
+            result.expect("resolving a promise does not throw");
+        }
+    }
+}
+
+/// The mounted views, connected to a simulated cluster. It has no style sheet and no animation.
+pub(crate) struct Page {
+    root: Element,
+    handle: Option<AppHandle<Root>>,
+    model: Rc<RefCell<Model>>,
+    conductor: FakeConductor,
+    /// The page's real-time clock, which advances with virtual time.
+    real_ms: f64,
+    actions: Vec<Action>,
+    effects: Vec<Effect>,
+}
+
+impl Page {
+    /// Mounts the page for a URL query such as `stores=3&lang=zh-CN`, at virtual time zero.
+    pub(crate) async fn mount(query: &str) -> Self {
+        let pairs = query.split('&').filter_map(|pair| pair.split_once('='));
+        let setup = Setup::from_pairs(pairs.map(|(name, value)| (name.into(), value.into())));
+        let lang = setup.lang.unwrap_or(Lang::En);
+        let mut state = State::new(setup, Theme::Auto, lang);
+        state.window.stage = (1_000.0, 520.0);
+        let emitted = VecDeque::new();
+        let model = Rc::new(RefCell::new(Model { state, emitted }));
+        let document = web_sys::window().and_then(|window| window.document());
+        let document = document.expect("the test runs in a window");
+        // A test that panics does not unmount its page.
+        if let Some(previous) = document.get_element_by_id("app") {
+            previous.remove();
+        }
+        let root = document.create_element("div").expect("a valid tag");
+        root.set_id("app");
+        let body = document.body().expect("the document has a body");
+        body.append_child(&root).expect("the body accepts a child");
+        let props = RootProps {
+            model: Rc::clone(&model),
+        };
+        let handle = yew::Renderer::with_root_and_props(root.clone(), props).render();
+        let mut page = Self {
+            root,
+            handle: Some(handle),
+            model,
+            conductor: FakeConductor::new(Settings::default(), true),
+            real_ms: 0.0,
+            actions: Vec::new(),
+            effects: Vec::new(),
+        };
+        let effects = page.model.borrow_mut().state.first();
+        page.run_effects(effects);
+        page.settle().await;
+        page
+    }
+
+    /// Like [`Page::mount`], and runs until the first leader has committed its log.
+    pub(crate) async fn with_leader(query: &str) -> Self {
+        let mut page = Self::mount(query).await;
+        page.wait_for_leader().await;
+        page
+    }
+
+    fn dispatch(&mut self, event: PageEvent) {
+        let effects = self.model.borrow_mut().state.update(event, self.real_ms);
+        self.run_effects(effects);
+    }
+
+    fn receive(&mut self, message: FromConductor) {
+        self.dispatch(PageEvent::Conductor(Box::new(message)));
+    }
+
+    fn run_effects(&mut self, effects: Vec<Effect>) {
+        for effect in effects {
+            self.effects.push(effect.clone());
+            let reply = match effect {
+                Effect::StartWorker => Some(FromConductor::Hello {
+                    build: BUILD.to_owned(),
+                }),
+                Effect::Send(message) => self.send(*message),
+                _ => None,
+            };
+            if let Some(reply) = reply {
+                self.receive(reply);
+            }
+        }
+    }
+
+    fn send(&mut self, message: ToConductor) -> Option<FromConductor> {
+        match message {
+            ToConductor::Renew {
+                settings,
+                is_paused,
+            } => self.conductor.handle(ToConductor::Open {
+                build: BUILD.to_owned(),
+                cluster: self.model.borrow().state.setup.cluster.clone(),
+                settings,
+                take_over: false,
+                is_paused,
+                recording: None,
+            }),
+            ToConductor::Act { ref action, .. } => {
+                self.actions.push(action.clone());
+                self.conductor.handle(message)
+            }
+            _ => self.conductor.handle(message),
+        }
+    }
+
+    fn deliver_frame(&mut self) {
+        for message in self.conductor.report() {
+            self.receive(message);
+        }
+    }
+
+    /// Handles the emitted messages, delivers a frame, and renders.
+    async fn settle(&mut self) {
+        let emitted = std::mem::take(&mut self.model.borrow_mut().emitted);
+        for msg in emitted {
+            self.dispatch(PageEvent::Msg(msg));
+        }
+        self.deliver_frame();
+        let handle = self.handle.as_ref().expect("the page is mounted");
+        let rendered = Promise::new(&mut |resolve, _| handle.send_message(resolve));
+        JsFuture::from(rendered).await.expect("the page renders");
+    }
+
+    /// Passes an event to the state as the platform would, such as a worker's response.
+    pub(crate) async fn inject(&mut self, event: PageEvent) {
+        self.dispatch(event);
+        self.settle().await;
+    }
+
+    /// Changes the state directly, for example to set the window size.
+    pub(crate) async fn set_state(&mut self, change: impl FnOnce(&mut State)) {
+        change(&mut self.model.borrow_mut().state);
+        self.settle().await;
+    }
+
+    /// Takes the actions that the page has sent to the cluster.
+    pub(crate) fn take_actions(&mut self) -> Vec<Action> {
+        std::mem::take(&mut self.actions)
+    }
+
+    /// Takes all effects that the state has requested.
+    pub(crate) fn take_effects(&mut self) -> Vec<Effect> {
+        std::mem::take(&mut self.effects)
+    }
+}
+
+/// The cluster.
+impl Page {
+    /// The latest frame.
+    pub(crate) fn frame(&self) -> Rc<Frame> {
+        let frame = self.model.borrow().state.frame.clone();
+        frame.expect("the cluster is open")
+    }
+
+    /// Executes an action without involving the views.
+    pub(crate) async fn act(&mut self, action: Action) {
+        let result = self.conductor.sim.act(action);
+        result.expect("the action is valid");
+        self.settle().await;
+    }
+
+    /// Advances virtual time until `find` returns a value, even if the page has paused the cluster.
+    pub(crate) async fn run_until<T>(&mut self, find: impl Fn(&Frame) -> Option<T>) -> T {
+        for _ in 0..TIMEOUT_MS / FRAME_MS {
+            if let Some(found) = find(&self.frame()) {
+                self.settle().await;
+                return found;
+            }
+            self.conductor.sim.run_ms(FRAME_MS);
+            self.real_ms += FRAME_MS as f64;
+            self.deliver_frame();
+        }
+        panic!("timed out at {:?}", self.frame());
+    }
+
+    /// Advances virtual time by at least `ms` milliseconds.
+    pub(crate) async fn run_ms(&mut self, ms: u64) {
+        let end = self.frame().now.plus(ms * 1_000);
+        self.run_until(|frame| (frame.now >= end).then_some(()))
+            .await;
+    }
+
+    /// Runs until the shown region has a leader that has committed its log.
+    pub(crate) async fn wait_for_leader(&mut self) -> StoreId {
+        self.run_until(|frame| {
+            let running = frame.stores.iter().filter(|store| store.life == Life::Up);
+            let leaders = running.filter(|store| store.role == Role::Leader);
+            let leader = leaders.max_by_key(|store| store.term)?;
+            (leader.commit == leader.last.index).then_some(leader.id)
+        })
+        .await
+    }
+
+    /// The stores that are followers in the shown region.
+    pub(crate) fn followers(&self) -> Vec<StoreId> {
+        let frame = self.frame();
+        let peers = frame.stores.iter().filter(|store| store.peer.is_some());
+        let followers = peers.filter(|store| store.role == Role::Follower);
+        followers.map(|store| store.id).collect()
+    }
+
+    /// Writes a key without involving the views, and runs until the write is acknowledged.
+    pub(crate) async fn put(&mut self, key: &str, value: &str) {
+        let command = Command::put(key.to_owned(), value.to_owned());
+        self.act(Action::Submit { command, via: None }).await;
+        self.run_until(|frame| {
+            let state = &frame.operations.last()?.state;
+            matches!(state, OperationState::Done { .. }).then_some(())
+        })
+        .await;
+    }
+}
+
+/// The DOM. Every method takes a CSS selector, and panics if it needs an element and none matches.
+impl Page {
+    pub(crate) fn all(&self, selector: &str) -> Vec<Element> {
+        let nodes = self.root.query_selector_all(selector);
+        let nodes = nodes.expect("the selector is valid");
+        let nodes = (0..nodes.length()).filter_map(|index| nodes.get(index));
+        nodes.map(JsCast::unchecked_into).collect()
+    }
+
+    pub(crate) fn has(&self, selector: &str) -> bool {
+        !self.all(selector).is_empty()
+    }
+
+    pub(crate) fn find(&self, selector: &str) -> Element {
+        let found = self.all(selector).into_iter().next();
+        found.unwrap_or_else(|| panic!("no element matches {selector}"))
+    }
+
+    pub(crate) fn text(&self, selector: &str) -> String {
+        self.find(selector).text_content().unwrap_or_default()
+    }
+
+    /// Returns the attribute `data-{name}`, or an empty string if it is not set.
+    pub(crate) fn data(&self, selector: &str, name: &str) -> String {
+        let value = self.find(selector).get_attribute(&format!("data-{name}"));
+        value.unwrap_or_default()
+    }
+
+    /// Sends a bubbling event. The browser's default action runs too, so a click submits a form.
+    pub(crate) async fn fire(&mut self, selector: &str, kind: &str) {
+        let init = MouseEventInit::new();
+        init.set_bubbles(true);
+        init.set_cancelable(true);
+        init.set_detail(1);
+        let event = MouseEvent::new_with_mouse_event_init_dict(kind, &init);
+        let event = event.expect("the event is valid");
+        let result = self.find(selector).dispatch_event(&event);
+        result.expect("the event is dispatched");
+        self.settle().await;
+    }
+
+    /// Clicks an element, which must be enabled.
+    pub(crate) async fn click(&mut self, selector: &str) {
+        let disabled = self
+            .find(selector)
+            .matches(":disabled, [aria-disabled='true']");
+        assert_eq!(disabled, Ok(false), "{selector} is disabled");
+        self.fire(selector, "click").await;
+    }
+
+    /// Sets the value of an input, a text area or a select, as a user would.
+    pub(crate) async fn fill(&mut self, selector: &str, value: &str) {
+        let field: HtmlElement = self.find(selector).unchecked_into();
+        Reflect::set(&field, &"value".into(), &value.into()).expect("the value is writable");
+        self.fire(selector, "input").await;
+        self.fire(selector, "change").await;
+    }
+
+    /// Presses a key while no control has the focus.
+    pub(crate) async fn press(&mut self, key: &str) {
+        let press = KeyPress {
+            key: key.to_owned(),
+            modified: false,
+            alt: false,
+            held: false,
+            focus: Focus::Page,
+        };
+        let msg = shortcuts::meaning(&press, &self.model.borrow().state);
+        self.model.borrow_mut().emitted.extend(msg);
+        self.settle().await;
+    }
+}
+
+impl Drop for Page {
+    fn drop(&mut self) {
+        if let Some(handle) = self.handle.take() {
+            handle.destroy();
+        }
+        self.root.remove();
+    }
+}
