@@ -83,9 +83,9 @@ fn check_all(options: &CheckLinks, locale: &Locale) -> Result<Report> {
     ensure!(has_link, "{name} has no link with #run=");
     let next = AtomicUsize::new(0);
     let work = || {
-        let numbers = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
-        let row = |nth| Some((nth, check(&exercise, list.get(nth)?, locale)));
-        numbers.map_while(row).collect::<Vec<(usize, Row)>>()
+        let indexes = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
+        let row = |index| Some((index, check(&exercise, list.get(index)?, locale)));
+        indexes.map_while(row).collect::<Vec<(usize, Row)>>()
     };
     let cores = thread::available_parallelism().map_or(1, usize::from);
     let mut rows: Vec<(usize, Row)> = thread::scope(|scope| {
@@ -94,7 +94,7 @@ fn check_all(options: &CheckLinks, locale: &Locale) -> Result<Report> {
         rows.flat_map(|rows| rows.expect("worker thread panicked"))
             .collect()
     });
-    rows.sort_by_key(|(nth, _)| *nth);
+    rows.sort_by_key(|(index, _)| *index);
     let rows = rows.into_iter().map(|(_, row)| row).collect();
     Ok(report::report(&exercise, rows, locale))
 }

@@ -58,8 +58,8 @@ fn check_files(options: &CheckLog) -> Result<Report, String> {
 fn read_files(check: &mut LogCheck, paths: &[PathBuf]) -> Result<Vec<File>, String> {
     let mut files = Vec::new();
     for path in paths {
-        let failed = |error: &dyn std::fmt::Display| format!("{}: {error}", path.display());
-        let mut file = File::open(path).map_err(|error| failed(&error))?;
+        let format_error = |error: &dyn std::fmt::Display| format!("{}: {error}", path.display());
+        let mut file = File::open(path).map_err(|error| format_error(&error))?;
         if !check.start_file(&path.display().to_string()) {
             return Err(format!(
                 "too many files; the limit is {}",
@@ -68,7 +68,9 @@ fn read_files(check: &mut LogCheck, paths: &[PathBuf]) -> Result<Vec<File>, Stri
         }
         let mut buffer = vec![0; CHUNK_SIZE];
         loop {
-            let length = file.read(&mut buffer).map_err(|error| failed(&error))?;
+            let length = file
+                .read(&mut buffer)
+                .map_err(|error| format_error(&error))?;
             if length == 0 || !check.read(&buffer[..length]) {
                 break;
             }
@@ -102,14 +104,14 @@ const fn exit_code(report: &Report) -> u8 {
 /// Formats the report for the terminal.
 fn format_report(report: &Report, lang: Lang) -> String {
     let locale = log_check::locale(lang);
-    let say = |message: &Message| locale.translate(message);
-    let mut text = format!("{}\n", say(&report.headline));
+    let translate = |message: &Message| locale.translate(message);
+    let mut text = format!("{}\n", translate(&report.headline));
     // Writing to a `String` cannot fail.
     if let Some(kit) = &report.kit {
-        let _ = writeln!(text, "{} (docs/guide/own-raft.md)", say(kit));
+        let _ = writeln!(text, "{} (docs/guide/own-raft.md)", translate(kit));
     }
     if let Some(proof) = &report.proof {
-        let _ = writeln!(text, "\n{}  [{}]", say(&proof.what), proof.invariant);
+        let _ = writeln!(text, "\n{}  [{}]", translate(&proof.what), proof.invariant);
         for quote in &proof.quotes {
             let file = match quote.file.is_empty() {
                 true => String::new(),
@@ -117,14 +119,14 @@ fn format_report(report: &Report, lang: Lang) -> String {
             };
             let _ = writeln!(text, "  {file}{}: {}", quote.line, quote.text);
         }
-        let _ = writeln!(text, "  {}", say(&proof.cause));
+        let _ = writeln!(text, "  {}", translate(&proof.cause));
     }
-    let facts: Vec<_> = report.facts.iter().map(say).collect();
+    let facts: Vec<_> = report.facts.iter().map(translate).collect();
     let _ = write!(text, "\n{}", facts.join(", "));
     for section in &report.sections {
-        let _ = write!(text, "\n\n{}:", say(&section.title));
+        let _ = write!(text, "\n\n{}:", translate(&section.title));
         for line in &section.lines {
-            let _ = write!(text, "\n  {}", say(line));
+            let _ = write!(text, "\n  {}", translate(line));
         }
     }
     text
@@ -154,17 +156,17 @@ mod tests {
         assert_eq!(code, EXIT_CLEAN, "{text}");
         let (code, text) = check_text(&format!("{votes}{}", vote(4, 1)));
         assert_eq!(code, EXIT_VIOLATION);
-        let what = "S2 votes twice in term 4: for S0, then for S1";
-        assert!(text.contains(what), "{text}");
+        let expected = "S2 votes twice in term 4: for S0, then for S1";
+        assert!(text.contains(expected), "{text}");
         for (line, to) in [(3, 0), (4, 1)] {
             let quote = format!("  {line}: {}", vote(4, to));
             assert!(text.contains(&quote), "{text}");
         }
-        for unclear in [
+        for inconclusive in [
             "S0 becomes leader in term 1\n",
             &format!("{votes}--- FAIL: TestA\n"),
         ] {
-            let (code, text) = check_text(unclear);
+            let (code, text) = check_text(inconclusive);
             assert_eq!(code, EXIT_INCONCLUSIVE, "{text}");
             assert!(
                 text.contains("“Run your own Raft” tests your code"),

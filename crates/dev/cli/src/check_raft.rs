@@ -380,8 +380,8 @@ fn run_worker(
             }
             None => RunResult::hung(schedule, 0),
         };
-        let spent = u64::try_from(start.elapsed().as_millis())?;
-        on_result(&result, spent);
+        let elapsed_ms = u64::try_from(start.elapsed().as_millis())?;
+        on_result(&result, elapsed_ms);
         let mut search = lock(search);
         let bugs = &search.progress().bugs;
         let is_new = |cause: &&Cause| !bugs.iter().any(|bug| bug.cause.is_same_bug(cause));
@@ -391,7 +391,7 @@ fn run_worker(
             // A search takes minutes, so report new bugs immediately.
             eprintln!("{name} #{number}: {title}  {line}");
         }
-        search.record(result, spent);
+        search.record(result, elapsed_ms);
     }
 }
 
@@ -432,10 +432,10 @@ fn format_bug(bug: &Bug, program: &Program, locale: &Locale) -> String {
         let _ = writeln!(text, "  {detail}");
     }
     for moment in bug.cause.moments() {
-        let sign = if moment.is_proof { '!' } else { ' ' };
+        let marker = if moment.is_proof { '!' } else { ' ' };
         let _ = write!(
             text,
-            "  {sign} {} s  {}",
+            "  {marker} {} s  {}",
             format_seconds(moment.us),
             locale.translate(&moment.title())
         );

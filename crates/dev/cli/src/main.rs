@@ -4,10 +4,7 @@
 //! program on demand and forwards the arguments, output and exit code. [`Command`] lists the
 //! commands.
 
-#![allow(
-    clippy::print_stdout,
-    reason = "printing is what these commands are for"
-)]
+#![allow(clippy::print_stdout, reason = "this is a command-line tool")]
 
 mod check_disk;
 mod check_links;

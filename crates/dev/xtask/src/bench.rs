@@ -22,16 +22,16 @@ pub(crate) struct Bench {
 pub(crate) fn run(options: &Bench, steps: &mut Steps) -> Result<()> {
     let figures = core::run(options, steps)?;
     let path = figures::write("core", &figures)?;
-    println!("\n{}", table(&figures));
+    println!("\n{}", format_table(&figures));
     println!("written to {}", path.display());
     Ok(())
 }
 
 /// Formats the results as a table of our value, the reference value and their ratio.
-fn table(figures: &[Figure]) -> String {
+fn format_table(figures: &[Figure]) -> String {
     let width = figures.iter().map(|figure| figure.name.len()).max();
     let width = width.unwrap_or_default();
-    let optional = |value: Option<f64>| value.map_or_else(String::new, number);
+    let format_optional = |value: Option<f64>| value.map_or_else(String::new, format_number);
     let mut lines = vec![format!(
         "{:width$}  {:>12}  {:>12}  {:>7}  unit",
         "", "ours", "reference", "ratio"
@@ -41,8 +41,8 @@ fn table(figures: &[Figure]) -> String {
         lines.push(format!(
             "{:width$}  {:>12}  {:>12}  {:>7}  {}",
             figure.name,
-            number(figure.value),
-            optional(figure.reference),
+            format_number(figure.value),
+            format_optional(figure.reference),
             ratio.unwrap_or_default(),
             figure.unit
         ));
@@ -51,14 +51,14 @@ fn table(figures: &[Figure]) -> String {
 }
 
 /// Formats a number for display: `1 234 567`, `12.34`.
-fn number(value: f64) -> String {
+fn format_number(value: f64) -> String {
     if value.abs() < 1_000.0 {
         return format!("{value:.2}");
     }
     let digits = format!("{value:.0}");
     let mut grouped = String::new();
-    for (at, digit) in digits.chars().enumerate() {
-        if at > 0 && (digits.len() - at).is_multiple_of(3) {
+    for (index, digit) in digits.chars().enumerate() {
+        if index > 0 && (digits.len() - index).is_multiple_of(3) {
             grouped.push(' ');
         }
         grouped.push(digit);
@@ -72,8 +72,8 @@ mod tests {
 
     #[test]
     fn formats_large_and_small_numbers() {
-        assert_eq!(number(1_234_567.8), "1 234 568");
-        assert_eq!(number(1_000.0), "1 000");
-        assert_eq!(number(7.126), "7.13");
+        assert_eq!(format_number(1_234_567.8), "1 234 568");
+        assert_eq!(format_number(1_000.0), "1 000");
+        assert_eq!(format_number(7.126), "7.13");
     }
 }

@@ -41,7 +41,7 @@ pub(crate) enum Browser {
 
 /// The paths of a browser and its driver.
 #[derive(Debug)]
-pub(crate) struct Installed {
+pub(crate) struct InstalledBrowser {
     pub(crate) browser: Browser,
     program: PathBuf,
     driver: PathBuf,
@@ -50,7 +50,11 @@ pub(crate) struct Installed {
 impl Browser {
     /// Finds the browser and its driver, installing them if possible. For Firefox, `tools` must
     /// include geckodriver.
-    pub(crate) fn prepare(self, tools: &InstalledTools, steps: &mut Steps) -> Result<Installed> {
+    pub(crate) fn prepare(
+        self,
+        tools: &InstalledTools,
+        steps: &mut Steps,
+    ) -> Result<InstalledBrowser> {
         let (program, driver) = match self {
             Self::Chromium => {
                 let found = system_packages::prepare(&[CHROMIUM, CHROMEDRIVER], steps)?;
@@ -61,7 +65,7 @@ impl Browser {
                 (found[0].clone(), tools.program("geckodriver")?)
             }
         };
-        Ok(Installed {
+        Ok(InstalledBrowser {
             browser: self,
             program,
             driver,
@@ -69,7 +73,7 @@ impl Browser {
     }
 }
 
-impl Installed {
+impl InstalledBrowser {
     /// Sets the environment variables that select this browser and its driver.
     pub(crate) fn configure(&self, command: &mut Command) {
         // The test runner uses the first driver that it finds in the environment, so clear the

@@ -8,7 +8,7 @@ use crate::{exec, tools};
 /// Options of `clean`.
 #[derive(Debug, Args)]
 pub(crate) struct Clean {
-    /// Remove the installed tools, too. All clones of this user share them.
+    /// Also remove the installed tools, which are shared by all clones.
     #[arg(long)]
     tools: bool,
 }
@@ -16,12 +16,12 @@ pub(crate) struct Clean {
 /// Removes `target/`, `dist/` and, with `--tools`, the installed tools.
 pub(crate) fn run(options: &Clean) -> Result<()> {
     let root = exec::root();
-    let mut folders = vec![root.join("dist"), exec::target_dir(), root.join("target")];
+    let mut dirs = vec![root.join("dist"), exec::target_dir(), root.join("target")];
     if options.tools {
-        folders.push(tools::cache_dir()?);
+        dirs.push(tools::cache_dir()?);
     }
-    for folder in folders {
-        exec::remove(&folder)?;
+    for dir in dirs {
+        exec::remove_dir(&dir)?;
     }
     Ok(())
 }

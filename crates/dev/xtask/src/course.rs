@@ -17,10 +17,10 @@ const PACKAGES: [&str; 4] = ["raft", "raftstore", "scheduler", "scenario"];
 /// Options of `course`.
 #[derive(Debug, Args)]
 pub(crate) struct Course {
-    /// The number of seeds for each randomised test.
+    /// The number of seeds for each randomized test.
     #[arg(long, value_name = "COUNT", default_value = "50")]
     seeds: NonZeroU64,
-    /// Run only the tests with this in their names: `figure8`, `mit6824::persist`, `2d`.
+    /// Run only tests whose name contains this text: `figure8`, `mit6824::persist`, `2d`.
     #[arg(long, value_name = "NAME")]
     only: Option<String>,
 }
@@ -38,14 +38,14 @@ pub(crate) fn run(options: &Course, steps: &mut Steps) -> Result<()> {
         .args(&options.only)
         .env("COURSE_SEEDS", options.seeds.to_string());
     steps.run("course", |progress| {
-        exec::logged(&mut command, &log, progress)
+        exec::run_logged(&mut command, &log, progress)
     })?;
-    let passed = Results::of(&std::fs::read_to_string(&log)?).passed;
+    let passed = Results::parse(&std::fs::read_to_string(&log)?).passed;
     if passed == 0 {
-        let wanted = options.only.as_deref().unwrap_or_default();
-        bail!("no test has `{wanted}` in its name");
+        let filter = options.only.as_deref().unwrap_or_default();
+        bail!("no test has `{filter}` in its name");
     }
     let seeds = options.seeds;
-    println!("\n{passed} tests passed, {seeds} seeds for each that knows chance");
+    println!("\n{passed} tests passed, with {seeds} seeds per randomized test");
     Ok(())
 }

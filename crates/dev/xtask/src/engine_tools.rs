@@ -19,20 +19,20 @@ const PACKAGE: &str = "cli";
 #[derive(Debug, Args)]
 #[command(disable_help_flag = true)]
 pub(crate) struct Arguments {
-    /// See the `--help` of the command.
+    /// Run the command with `--help` for details.
     #[arg(trailing_var_arg = true, allow_hyphen_values = true)]
-    all: Vec<OsString>,
+    args: Vec<OsString>,
 }
 
 /// Builds the CLI if needed and runs `command` in the current directory. Returns its exit code,
 /// which is the verdict for `check-log` and `check-raft`.
 pub(crate) fn run(command: &str, arguments: &Arguments) -> Result<ExitCode> {
-    let built = cargo_build().status().context("cannot start cargo")?;
-    ensure!(built.success(), "the engine does not compile");
+    let build_status = cargo_build().status().context("cannot start cargo")?;
+    ensure!(build_status.success(), "failed to build the CLI");
     // Keep the working directory, because file arguments are relative to it.
-    let mut program = Command::new(program());
-    let status = program.arg(command).args(&arguments.all).status();
-    let status = status.context("the program cannot start")?;
+    let mut program = Command::new(binary_path());
+    let status = program.arg(command).args(&arguments.args).status();
+    let status = status.context("cannot start the CLI")?;
     let code = status.code().and_then(|code| u8::try_from(code).ok());
     Ok(code.map_or(ExitCode::FAILURE, ExitCode::from))
 }
@@ -42,15 +42,15 @@ pub(crate) fn check_raft(mut arguments: Arguments, steps: &mut Steps) -> Result<
     let runner = exec::report_dir("page/quick")?;
     Trunk::prepare(Profile::Quick, steps)?.build(&runner, steps)?;
     arguments
-        .all
+        .args
         .splice(0..0, ["--runner".into(), runner.into()]);
     run("check-raft", &arguments)
 }
 
 /// Builds the CLI, reusing the crates compiled for the native tests.
 pub(crate) fn build(steps: &mut Steps) -> Result<PathBuf> {
-    steps.logged(PACKAGE, &mut cargo_build())?;
-    Ok(program())
+    steps.run_command(PACKAGE, &mut cargo_build())?;
+    Ok(binary_path())
 }
 
 fn cargo_build() -> Command {
@@ -59,7 +59,7 @@ fn cargo_build() -> Command {
     cargo
 }
 
-fn program() -> PathBuf {
+fn binary_path() -> PathBuf {
     let name = format!("{PACKAGE}{}", std::env::consts::EXE_SUFFIX);
     exec::target_dir().join("debug").join(name)
 }

@@ -10,15 +10,15 @@ use crate::steps::Steps;
 use crate::tools::InstalledTools;
 
 /// The playground's URL in the examples. The tests replace it with that of their server.
-const PLAYGROUND: &str = "https://your.host/playground/";
+const PLAYGROUND_URL: &str = "https://your.host/playground/";
 /// The slides load reveal.js from here. The tests have no network, so the site gets a copy.
 const REVEAL_CDN: &str = "https://cdn.jsdelivr.net/npm/reveal.js@6.0.2/dist/";
 const REVEAL_FILES: [&str; 3] = ["reveal.js", "reveal.css", "theme/white.css"];
 
 /// Builds the site from the built page in `dist` and returns its directory.
 pub(crate) fn build(dist: &Path, tools: &InstalledTools, steps: &mut Steps) -> Result<PathBuf> {
-    let folder = exec::report_dir("examples")?;
-    exec::remove(&folder)?;
+    let dir = exec::report_dir("examples")?;
+    exec::remove_dir(&dir)?;
     let (mut site, mut book) = (Files::default(), Files::default());
     for (name, bytes) in Files::from_dir(&dist.join("examples"))?.iter() {
         if let Some(name) = name.strip_prefix("book/") {
@@ -27,7 +27,7 @@ pub(crate) fn build(dist: &Path, tools: &InstalledTools, steps: &mut Steps) -> R
             let text = String::from_utf8_lossy(bytes).replace(REVEAL_CDN, "./reveal/");
             site.add(
                 name,
-                text.replace("\"../", &format!("\"{PLAYGROUND}")).into(),
+                text.replace("\"../", &format!("\"{PLAYGROUND_URL}")).into(),
             );
         }
     }
@@ -35,17 +35,14 @@ pub(crate) fn build(dist: &Path, tools: &InstalledTools, steps: &mut Steps) -> R
     for name in REVEAL_FILES {
         site.read(&format!("reveal/{name}"), &reveal.join(name))?;
     }
-    site.write(&folder.join("site"))?;
+    site.write(&dir.join("site"))?;
     // Only `--all` installs mdBook, because it may have to be compiled.
     if let Ok(mdbook) = tools.program("mdbook") {
         book.copy_file(&dist.join("embed.js"))?;
-        book.write(&folder.join("book"))?;
+        book.write(&dir.join("book"))?;
         let mut command = exec::command(mdbook);
-        command.arg("build").arg(folder.join("book"));
-        steps.logged(
-            "book",
-            command.arg("--dest-dir").arg(folder.join("site/book")),
-        )?;
+        command.arg("build").arg(dir.join("book"));
+        steps.run_command("book", command.arg("--dest-dir").arg(dir.join("site/book")))?;
     }
-    Ok(folder.join("site"))
+    Ok(dir.join("site"))
 }

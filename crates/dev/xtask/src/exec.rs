@@ -13,10 +13,10 @@ use anyhow::{Context, Result, bail};
 use crate::steps::Progress;
 
 /// Minimum interval between progress lines during a long step.
-const HEARTBEAT: Duration = Duration::from_secs(60);
+const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(60);
 
 /// Maximum number of log lines printed for a failed step.
-const LOG_LINES_MAX: usize = 60;
+const MAX_LOG_LINES: usize = 60;
 
 /// Returns the workspace root.
 pub(crate) fn root() -> PathBuf {
@@ -31,17 +31,16 @@ pub(crate) fn root() -> PathBuf {
 
 /// Returns Cargo's target directory.
 pub(crate) fn target_dir() -> PathBuf {
-    let folder = std::env::var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into());
-    root().join(folder)
+    let dir = std::env::var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into());
+    root().join(dir)
 }
 
 /// Creates and returns a directory for logs, screenshots or measurements. It is always inside the
 /// working tree.
 pub(crate) fn report_dir(name: &str) -> Result<PathBuf> {
-    let folder = root().join("target").join(name);
-    std::fs::create_dir_all(&folder)
-        .with_context(|| format!("cannot create {}", folder.display()))?;
-    Ok(folder)
+    let dir = root().join("target").join(name);
+    std::fs::create_dir_all(&dir).with_context(|| format!("cannot create {}", dir.display()))?;
+    Ok(dir)
 }
 
 /// Creates a command that runs in the workspace root, without the variables set by `cargo run`.
@@ -70,27 +69,27 @@ pub(crate) fn cargo() -> Command {
 }
 
 /// Formats a command for display.
-pub(crate) fn shown(command: &Command) -> String {
+pub(crate) fn format_command(command: &Command) -> String {
     let program = Path::new(command.get_program()).file_name();
-    let words = program.into_iter().chain(command.get_args());
-    let words: Vec<_> = words.map(OsStr::to_string_lossy).collect();
-    words.join(" ")
+    let parts = program.into_iter().chain(command.get_args());
+    let parts: Vec<_> = parts.map(OsStr::to_string_lossy).collect();
+    parts.join(" ")
 }
 
 /// Runs a command and writes its output to `log`. On failure, prints the end of the log.
-pub(crate) fn logged(command: &mut Command, log: &Path, progress: &Progress) -> Result<()> {
-    let words = shown(command);
+pub(crate) fn run_logged(command: &mut Command, log: &Path, progress: &Progress) -> Result<()> {
+    let command_line = format_command(command);
     let mut file = File::create(log).with_context(|| format!("cannot write {}", log.display()))?;
-    let (reader, writer) = std::io::pipe().context("cannot make a pipe")?;
-    let errors = writer.try_clone().context("cannot share a pipe")?;
-    command.stdout(writer).stderr(errors);
+    let (reader, writer) = std::io::pipe().context("cannot create a pipe")?;
+    let stderr = writer.try_clone().context("cannot clone the pipe")?;
+    command.stdout(writer).stderr(stderr);
     let mut child = command
         .spawn()
-        .with_context(|| format!("cannot start `{words}`"))?;
+        .with_context(|| format!("cannot start `{command_line}`"))?;
     // The command still holds the write ends of the pipe. Replacing them closes the pipe.
     command.stdout(Stdio::null()).stderr(Stdio::null());
-    let mut last = VecDeque::with_capacity(LOG_LINES_MAX);
-    let mut spoke = Instant::now();
+    let mut tail = VecDeque::with_capacity(MAX_LOG_LINES);
+    let mut last_heartbeat = Instant::now();
     for line in BufReader::new(reader).split(b'\n') {
         let line = line.context("cannot read the command's output")?;
         file.write_all(&line)
@@ -98,36 +97,38 @@ pub(crate) fn logged(command: &mut Command, log: &Path, progress: &Progress) -> 
             .context("cannot write log")?;
         let text = String::from_utf8_lossy(&line).trim_end().to_owned();
         progress.detail(&text);
-        if spoke.elapsed() > HEARTBEAT {
-            spoke = Instant::now();
+        if last_heartbeat.elapsed() > HEARTBEAT_INTERVAL {
+            last_heartbeat = Instant::now();
             progress.println(&format!("  … {}", text.trim()));
         }
-        last.push_back(text);
-        if last.len() > LOG_LINES_MAX {
-            last.pop_front();
+        tail.push_back(text);
+        if tail.len() > MAX_LOG_LINES {
+            tail.pop_front();
         }
     }
-    let status = child.wait().with_context(|| format!("lost `{words}`"))?;
+    let status = child
+        .wait()
+        .with_context(|| format!("cannot wait for `{command_line}`"))?;
     if status.success() {
         return Ok(());
     }
     progress.println(&format!("--- the last lines of {}", log.display()));
-    for line in &last {
+    for line in &tail {
         progress.println(&format!("  {line}"));
     }
     progress.println("---");
     bail!(
-        "`{words}` failed ({status}); all of its output is in {}",
+        "`{command_line}` failed ({status}); the full output is in {}",
         log.display()
     );
 }
 
 /// Recursively removes a directory if it exists.
-pub(crate) fn remove(folder: &Path) -> Result<()> {
-    if !folder.exists() {
+pub(crate) fn remove_dir(dir: &Path) -> Result<()> {
+    if !dir.exists() {
         return Ok(());
     }
-    std::fs::remove_dir_all(folder).with_context(|| format!("cannot remove {}", folder.display()))
+    std::fs::remove_dir_all(dir).with_context(|| format!("cannot remove {}", dir.display()))
 }
 
 /// Returns the trimmed stdout of a command, or `None` if the program is missing or fails.
@@ -142,10 +143,10 @@ pub(crate) fn output(program: impl AsRef<OsStr>, arguments: &[&str]) -> Option<S
 }
 
 /// Looks up a program on `PATH`.
-pub(crate) fn find(program: &str) -> Option<PathBuf> {
+pub(crate) fn find_program(program: &str) -> Option<PathBuf> {
     let path = std::env::var_os("PATH")?;
     std::env::split_paths(&path)
-        .map(|folder| folder.join(program))
+        .map(|dir| dir.join(program))
         .find(|candidate| is_executable(candidate))
 }
 
@@ -169,6 +170,6 @@ mod tests {
     fn formats_command_without_directory() {
         let mut command = Command::new("/usr/bin/cargo");
         command.args(["test", "--workspace"]);
-        assert_eq!(shown(&command), "cargo test --workspace");
+        assert_eq!(format_command(&command), "cargo test --workspace");
     }
 }

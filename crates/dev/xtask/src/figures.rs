@@ -18,12 +18,12 @@ use crate::tools::InstalledTools;
 use crate::{engine_tools, exec, go_tests, page, test};
 
 /// Prints each file's size after Brotli compression at maximum quality, which is Node's default.
-const COMPRESS: &str = "const { brotliCompressSync } = require('zlib'); \
+const COMPRESS_SCRIPT: &str = "const { brotliCompressSync } = require('zlib'); \
     const size = (file) => brotliCompressSync(require('fs').readFileSync(file)).length; \
     console.log(JSON.stringify(process.argv.slice(1).map(size)));";
 
 /// Seconds of writes after which the page's memory is measured again.
-const WRITING_SECONDS: &str = "300";
+const WRITE_DURATION_SECS: &str = "300";
 
 /// The target value of a measurement, and an optional hard limit.
 struct Goal {
@@ -37,25 +37,25 @@ const fn goal(name: &'static str, goal: f64) -> Goal {
     Goal { name, goal, limit }
 }
 
-const fn limited(name: &'static str, goal: f64, limit: f64) -> Goal {
+const fn goal_with_limit(name: &'static str, goal: f64, limit: f64) -> Goal {
     let limit = Some(limit);
     Goal { name, goal, limit }
 }
 
 /// The targets, in display order.
 const GOALS: [Goal; 38] = [
-    limited(UNTIL_STAGE, 480.0, 480.0),
-    limited(AFTER_STAGE, 378.0, 378.0),
+    goal_with_limit(SIZE_UNTIL_STAGE, 480.0, 480.0),
+    goal_with_limit(SIZE_AFTER_STAGE, 378.0, 378.0),
     goal(REQUESTS, 40.0),
     goal("stage drawn", 350.0),
     goal("cluster open", 700.0),
     goal("leader seen", 1_400.0),
     goal("restart of a crashed store", 100.0),
-    goal("processors, idle", 40.0),
-    goal("processors, paused", 1.0),
-    goal("processors, hidden", 2.0),
+    goal("CPU, idle", 40.0),
+    goal("CPU, paused", 1.0),
+    goal("CPU, hidden", 2.0),
     goal("frames", 30.0),
-    goal("frames, while own tests run", 30.0),
+    goal("frames, during student tests", 30.0),
     goal("main thread per frame, 5 stores", 4.0),
     goal("main thread per frame, 9 stores", 6.0),
     goal("layouts, idle", 10.0),
@@ -68,33 +68,33 @@ const GOALS: [Goal; 38] = [
     goal("workload, writes in ten minutes", 29_000.0),
     goal("workload, memory after two minutes", 120.0),
     goal("workload, memory after ten minutes", 120.0),
-    goal("workload, kept after two minutes", 120.0),
-    goal("workload, kept after ten minutes", 120.0),
+    goal("workload, retained after two minutes", 120.0),
+    goal("workload, retained after ten minutes", 120.0),
     goal("workload, frames", 30.0),
-    goal("first look back", 400.0),
-    goal("a moment of the last ten seconds", 100.0),
-    goal("any moment", 400.0),
+    goal("first seek", 400.0),
+    goal("seek within the last ten seconds", 100.0),
+    goal("random seek", 400.0),
     goal("one step back", 50.0),
     goal("own run of 60 s, open", 1_000.0),
     goal("own run of 60 s, memory", 150.0),
     goal("own run of 60 s, frames", 30.0),
-    goal("own run of 60 s, any moment", 100.0),
-    goal("own run of 120 s, any moment", 100.0),
+    goal("own run of 60 s, random seek", 100.0),
+    goal("own run of 120 s, random seek", 100.0),
     goal("a log of 10 MB", 1_000.0),
     goal("a log of 100 MB", 10_000.0),
 ];
 
-const AFTER_STAGE: &str = "fetched afterward, with Brotli";
-const UNTIL_STAGE: &str = "fetched until the stage is drawn, with Brotli";
+const SIZE_AFTER_STAGE: &str = "fetched afterward, with Brotli";
+const SIZE_UNTIL_STAGE: &str = "fetched until the stage is drawn, with Brotli";
 const REQUESTS: &str = "requests";
 
 /// Options of `figures`.
 #[derive(Debug, Args)]
 pub(crate) struct Figures {
-    /// Measure the page that is in `dist/` already.
+    /// Measure the existing build in `dist/`.
     #[arg(long)]
     no_build: bool,
-    /// Measure nothing, and fail if a figure of the last tests exceeds its limit.
+    /// Check the measurements from the last test run against their limits.
     #[arg(long)]
     check: bool,
 }
@@ -113,7 +113,7 @@ pub(crate) struct Figure {
 
 /// The paths that a browser requested.
 #[derive(Debug, Deserialize)]
-struct Fetched {
+struct FetchedPaths {
     until_stage: BTreeSet<String>,
     all: Vec<String>,
 }
@@ -124,21 +124,29 @@ pub(crate) fn run(options: &Figures, steps: &mut Steps) -> Result<()> {
     if !options.check {
         measure(options, steps)?;
     }
-    let mut figures = steps.run("sizes", |_| sizes(&page::dist()))?;
+    let mut figures = steps.run("sizes", |_| measure_sizes(&page::dist()))?;
     // A normal test run records no timings.
     if !options.check {
-        for more in ["", "-page", "-rest", "-own", "-stage", "-workload"] {
-            figures.extend(read::<Vec<Figure>>(&format!("chromium{more}"))?);
+        for suffix in ["", "-page", "-rest", "-own", "-stage", "-workload"] {
+            figures.extend(read::<Vec<Figure>>(&format!("chromium{suffix}"))?);
         }
     }
     for figure in &mut figures {
-        figure.reference = goal_of(&figure.name).map(|goal| goal.goal);
+        figure.reference = find_goal(&figure.name).map(|goal| goal.goal);
     }
     let path = write("figures", &figures)?;
-    println!("\n{}\nwritten to {}", table(&figures), path.display());
-    let beyond = beyond_limits(&figures);
+    println!(
+        "\n{}\nwritten to {}",
+        format_table(&figures),
+        path.display()
+    );
+    let exceeded = exceeded_limits(&figures);
     if options.check {
-        ensure!(beyond.is_empty(), "beyond the limit: {}", beyond.join(", "));
+        ensure!(
+            exceeded.is_empty(),
+            "limits exceeded: {}",
+            exceeded.join(", ")
+        );
     }
     Ok(())
 }
@@ -151,21 +159,22 @@ fn measure(options: &Figures, steps: &mut Steps) -> Result<()> {
     let chromium = Browser::Chromium.prepare(&InstalledTools::default(), steps)?;
     let go = go_tests::prepare(steps)?;
     let log = exec::report_dir("logs")?.join("figures.log");
-    let mut command = test::e2e("e2e")?;
+    let mut command = test::e2e_command("e2e")?;
     chromium.configure(&mut command);
-    go_tests::choose(go.as_deref(), &mut command)?;
+    go_tests::add_to_path(go.as_deref(), &mut command)?;
     command.args(["--", "--include-ignored", "figures::", "transfer::"]);
-    command.env("E2E_WRITING_SECONDS", WRITING_SECONDS);
+    command.env("E2E_WRITING_SECONDS", WRITE_DURATION_SECS);
     command.env("E2E_TOOLS", engine_tools::build(steps)?);
     steps.run("measure", |progress| {
-        exec::logged(&mut command, &log, progress)
+        exec::run_logged(&mut command, &log, progress)
     })
 }
 
 /// Saves measurements to `target/bench/NAME.json` and returns the path.
 pub(crate) fn write(name: &str, figures: &[Figure]) -> Result<PathBuf> {
     let path = exec::report_dir("bench")?.join(format!("{name}.json"));
-    let text = serde_json::to_string_pretty(figures).context("cannot write the figures")?;
+    let text =
+        serde_json::to_string_pretty(figures).context("cannot serialize the measurements")?;
     std::fs::write(&path, text).with_context(|| format!("cannot write {}", path.display()))?;
     Ok(path)
 }
@@ -179,31 +188,31 @@ fn read<T: serde::de::DeserializeOwned>(name: &str) -> Result<T> {
             path.display()
         )
     })?;
-    serde_json::from_str(&text).with_context(|| format!("{} holds no figures", path.display()))
+    serde_json::from_str(&text).with_context(|| format!("cannot parse {}", path.display()))
 }
 
 /// Measures the download sizes of a first visit.
-fn sizes(dist: &Path) -> Result<Vec<Figure>> {
-    let fetched: Fetched = read("fetched")?;
+fn measure_sizes(dist: &Path) -> Result<Vec<Figure>> {
+    let fetched: FetchedPaths = read("fetched")?;
     let size = |paths: &BTreeSet<String>| -> Result<f64> {
-        let files: Vec<PathBuf> = paths.iter().map(|path| file_of(dist, path)).collect();
+        let files: Vec<PathBuf> = paths.iter().map(|path| dist_file(dist, path)).collect();
         let files: Vec<PathBuf> = files.into_iter().filter(|file| file.is_file()).collect();
-        Ok(compressed(&files)?.iter().sum::<usize>() as f64 / 1_024.0)
+        Ok(compressed_sizes(&files)?.iter().sum::<usize>() as f64 / 1_024.0)
     };
     let mut until_stage = fetched.until_stage;
     until_stage.insert("/".to_owned());
     let all: BTreeSet<String> = fetched.all.iter().cloned().collect();
     if all.is_empty() {
-        bail!("the browser fetched nothing");
+        bail!("no browser requests were recorded");
     }
     Ok(vec![
-        Figure::new(AFTER_STAGE, size(&(&all - &until_stage))?, "KB"),
-        Figure::new(UNTIL_STAGE, size(&until_stage)?, "KB"),
+        Figure::new(SIZE_AFTER_STAGE, size(&(&all - &until_stage))?, "KB"),
+        Figure::new(SIZE_UNTIL_STAGE, size(&until_stage)?, "KB"),
         Figure::new(REQUESTS, fetched.all.len() as f64, "in 30 s"),
     ])
 }
 
-fn file_of(dist: &Path, path: &str) -> PathBuf {
+fn dist_file(dist: &Path, path: &str) -> PathBuf {
     match path.trim_start_matches('/') {
         "" => dist.join("index.html"),
         name => dist.join(name),
@@ -211,15 +220,15 @@ fn file_of(dist: &Path, path: &str) -> PathBuf {
 }
 
 /// Returns the Brotli-compressed size of each file. Uses Node, which is already required.
-fn compressed(files: &[PathBuf]) -> Result<Vec<usize>> {
-    let node = exec::find("node").context("Node is not on PATH, and compresses the files")?;
+fn compressed_sizes(files: &[PathBuf]) -> Result<Vec<usize>> {
+    let node = exec::find_program("node").context("Node is not on PATH: install Node 20")?;
     let mut command = exec::command(node);
-    command.args(["-e", COMPRESS]).args(files);
+    command.args(["-e", COMPRESS_SCRIPT]).args(files);
     let output = command.output().context("cannot start node")?;
     if !output.status.success() {
         bail!("{}", String::from_utf8_lossy(&output.stderr));
     }
-    serde_json::from_slice(&output.stdout).context("node printed no sizes")
+    serde_json::from_slice(&output.stdout).context("cannot parse the sizes printed by Node")
 }
 
 impl Figure {
@@ -236,23 +245,23 @@ impl Figure {
     }
 }
 
-fn goal_of(name: &str) -> Option<&'static Goal> {
+fn find_goal(name: &str) -> Option<&'static Goal> {
     GOALS.iter().find(|goal| goal.name == name)
 }
 
 /// Describes the measurements that exceed their limits.
-fn beyond_limits(figures: &[Figure]) -> Vec<String> {
-    let beyond = |figure: &Figure| {
-        let limit = goal_of(&figure.name)?.limit?;
+fn exceeded_limits(figures: &[Figure]) -> Vec<String> {
+    let describe = |figure: &Figure| {
+        let limit = find_goal(&figure.name)?.limit?;
         let Figure {
             name, value, unit, ..
         } = figure;
-        (*value > limit).then(|| format!("{name} {value:.0} {unit} (at most {limit})"))
+        (*value > limit).then(|| format!("{name} {value:.0} {unit} (limit: {limit})"))
     };
-    figures.iter().filter_map(beyond).collect()
+    figures.iter().filter_map(describe).collect()
 }
 
-fn table(figures: &[Figure]) -> String {
+fn format_table(figures: &[Figure]) -> String {
     let mut lines = vec![format!("{:46}{:>9}{:>9}{:>9}", "", "now", "goal", "limit")];
     for Goal { name, goal, limit } in &GOALS {
         let Some(figure) = figures.iter().find(|figure| figure.name == *name) else {
@@ -272,28 +281,29 @@ mod tests {
     #[test]
     fn only_sizes_over_limit_fail() {
         let figures = [
-            Figure::new(AFTER_STAGE, 9_999.0, "KB"),
-            Figure::new(UNTIL_STAGE, 1.0, "KB"),
+            Figure::new(SIZE_AFTER_STAGE, 9_999.0, "KB"),
+            Figure::new(SIZE_UNTIL_STAGE, 1.0, "KB"),
             Figure::new("stage drawn", 9_999.0, "ms"),
         ];
-        let beyond = beyond_limits(&figures);
-        assert_eq!(beyond.len(), 1, "{beyond:?}");
-        assert!(beyond[0].starts_with(AFTER_STAGE), "{beyond:?}");
+        let exceeded = exceeded_limits(&figures);
+        assert_eq!(exceeded.len(), 1, "{exceeded:?}");
+        assert!(exceeded[0].starts_with(SIZE_AFTER_STAGE), "{exceeded:?}");
     }
 
     #[test]
     fn table_shows_value_and_goal() {
-        let text = table(&[Figure::new("stage drawn", 612.34, "ms")]);
-        let line = text.lines().nth(1).expect("a line");
-        let words: Vec<&str> = line.split_whitespace().collect();
-        assert_eq!(words, ["stage", "drawn", "612.3", "350", "ms"]);
+        let text = format_table(&[Figure::new("stage drawn", 612.34, "ms")]);
+        let line = text.lines().nth(1).expect("table should have a row");
+        let columns: Vec<&str> = line.split_whitespace().collect();
+        assert_eq!(columns, ["stage", "drawn", "612.3", "350", "ms"]);
     }
 
     #[test]
     fn node_compresses_each_file() {
         let file = exec::root().join("index.html");
-        let sizes = compressed(&[file.clone(), file.clone()]).expect("node is there");
-        let raw = file.metadata().expect("a file").len() as usize;
+        let sizes =
+            compressed_sizes(&[file.clone(), file.clone()]).expect("failed to compress files");
+        let raw = file.metadata().expect("failed to read file metadata").len() as usize;
         assert_eq!(sizes[0], sizes[1]);
         assert!(sizes[0] > 0 && sizes[0] < raw, "{sizes:?} of {raw}");
     }

@@ -11,10 +11,10 @@ use sha2::{Digest, Sha256};
 pub(crate) struct Files(BTreeMap<String, Vec<u8>>);
 
 impl Files {
-    /// Recursively reads all files in `folder`.
-    pub(crate) fn from_dir(folder: &Path) -> Result<Self> {
+    /// Recursively reads all files in `dir`.
+    pub(crate) fn from_dir(dir: &Path) -> Result<Self> {
         let mut files = Self::default();
-        files.add_dir("", folder)?;
+        files.add_dir("", dir)?;
         Ok(files)
     }
 
@@ -43,11 +43,11 @@ impl Files {
         self.read(&name, path)
     }
 
-    /// Writes all files to `folder`, creating directories as needed.
-    pub(crate) fn write(&self, folder: &Path) -> Result<()> {
+    /// Writes all files to `dir`, creating directories as needed.
+    pub(crate) fn write(&self, dir: &Path) -> Result<()> {
         for (name, bytes) in &self.0 {
-            let path = folder.join(name);
-            let parent = path.parent().unwrap_or(folder);
+            let path = dir.join(name);
+            let parent = path.parent().unwrap_or(dir);
             std::fs::create_dir_all(parent)
                 .and_then(|()| std::fs::write(&path, bytes))
                 .with_context(|| format!("cannot write {}", path.display()))?;
@@ -55,10 +55,10 @@ impl Files {
         Ok(())
     }
 
-    fn add_dir(&mut self, prefix: &str, folder: &Path) -> Result<()> {
-        let cannot = || format!("cannot read {}", folder.display());
-        for entry in std::fs::read_dir(folder).with_context(cannot)? {
-            let entry = entry.with_context(cannot)?;
+    fn add_dir(&mut self, prefix: &str, dir: &Path) -> Result<()> {
+        let read_error = || format!("cannot read {}", dir.display());
+        for entry in std::fs::read_dir(dir).with_context(read_error)? {
+            let entry = entry.with_context(read_error)?;
             let name = format!("{prefix}{}", entry.file_name().to_string_lossy());
             if entry.path().is_dir() {
                 self.add_dir(&format!("{name}/"), &entry.path())?;

@@ -6,25 +6,27 @@ use std::process::Command;
 use anyhow::{Context, Result};
 
 use crate::exec;
-use crate::results::{Failed, Results};
+use crate::results::{FailedTest, Results};
 use crate::steps::Steps;
 use crate::system_packages::{self, SystemPackage};
 use crate::tools::{self, GO, GO_FROM_PYPI};
 
 /// The minimum Go version that raftkit supports (1.24).
-const MINOR_MIN: u32 = 24;
+const MIN_MINOR_VERSION: u32 = 24;
 /// Used to install Go.
 const PIP: SystemPackage = SystemPackage {
     programs: &["pip3"],
     packages: &["python3-pip"],
 };
 /// Maximum lines of output kept for a failed test.
-const LINES_MAX: usize = 20;
+const MAX_OUTPUT_LINES: usize = 20;
 
 /// Finds or installs Go. Returns its directory, or `None` if a suitable version is on `PATH`.
 pub(crate) fn prepare(steps: &mut Steps) -> Result<Option<PathBuf>> {
     let version = exec::output("go", &["env", "GOVERSION"]);
-    if version.is_some_and(|version| minor(&version).is_some_and(|minor| minor >= MINOR_MIN)) {
+    if version.is_some_and(|version| {
+        parse_minor_version(&version).is_some_and(|minor| minor >= MIN_MINOR_VERSION)
+    }) {
         return Ok(None);
     }
     let go = match tools::has_micromamba() {
@@ -36,11 +38,11 @@ pub(crate) fn prepare(steps: &mut Steps) -> Result<Option<PathBuf>> {
 }
 
 /// Prepends the Go directory, if any, to the command's `PATH`.
-pub(crate) fn choose(folder: Option<&Path>, command: &mut Command) -> Result<()> {
-    if let Some(folder) = folder {
+pub(crate) fn add_to_path(dir: Option<&Path>, command: &mut Command) -> Result<()> {
+    if let Some(dir) = dir {
         let path = std::env::var_os("PATH").unwrap_or_default();
-        let folders = std::iter::once(folder.to_path_buf()).chain(std::env::split_paths(&path));
-        let path = std::env::join_paths(folders).context("the folder of Go has a colon")?;
+        let dirs = std::iter::once(dir.to_path_buf()).chain(std::env::split_paths(&path));
+        let path = std::env::join_paths(dirs).context("cannot add the Go directory to PATH")?;
         command.env("PATH", path);
     }
     Ok(())
@@ -58,7 +60,7 @@ pub(crate) fn command() -> Command {
 }
 
 /// Parses the output of `go test -v`. Subtests are not counted.
-pub(crate) fn results(log: &str) -> Results {
+pub(crate) fn parse_results(log: &str) -> Results {
     let mut results = Results::default();
     let mut output = Vec::new();
     for line in log.lines() {
@@ -75,7 +77,7 @@ pub(crate) fn results(log: &str) -> Results {
         match verdict {
             "PASS" => results.passed += 1,
             "SKIP" => results.ignored += 1,
-            _ => results.failed.push(Failed {
+            _ => results.failed.push(FailedTest {
                 name: name.to_owned(),
                 target: "go".to_owned(),
                 output: Vec::new(),
@@ -86,7 +88,7 @@ pub(crate) fn results(log: &str) -> Results {
         }
     }
     // Go may print a test's messages before or after its result. The full output is in the log.
-    output.truncate(LINES_MAX);
+    output.truncate(MAX_OUTPUT_LINES);
     if let Some(first) = results.failed.first_mut() {
         first.output = output;
     }
@@ -94,9 +96,9 @@ pub(crate) fn results(log: &str) -> Results {
 }
 
 /// Parses the minor version, such as 26 in `go1.26.8`.
-fn minor(version: &str) -> Option<u32> {
+fn parse_minor_version(version: &str) -> Option<u32> {
     let (_, rest) = version.split_once("go1.")?;
-    let end = rest.find(|sign: char| !sign.is_ascii_digit());
+    let end = rest.find(|c: char| !c.is_ascii_digit());
     rest[..end.unwrap_or(rest.len())].parse().ok()
 }
 
@@ -106,41 +108,45 @@ mod tests {
 
     #[test]
     fn parses_minor_version() {
-        assert_eq!(minor("go1.26.8"), Some(26));
-        assert_eq!(minor("go1.9"), Some(9));
-        assert_eq!(minor("devel go1.28-abc"), Some(28));
-        assert_eq!(minor("unknown"), None);
+        assert_eq!(parse_minor_version("go1.26.8"), Some(26));
+        assert_eq!(parse_minor_version("go1.9"), Some(9));
+        assert_eq!(parse_minor_version("devel go1.28-abc"), Some(28));
+        assert_eq!(parse_minor_version("unknown"), None);
     }
 
     #[test]
-    #[ignore = "may install Go"]
+    #[ignore = "requires Go"]
     fn prepare_provides_supported_go() {
-        let folder = prepare(&mut Steps::new()).expect("Go");
-        let go = folder.map_or_else(|| PathBuf::from("go"), |folder| folder.join("go"));
-        let version = exec::output(go, &["env", "GOVERSION"]).expect("a version");
-        assert!(minor(&version) >= Some(MINOR_MIN), "{version}");
+        let dir = prepare(&mut Steps::new()).expect("failed to install Go");
+        let go = dir.map_or_else(|| PathBuf::from("go"), |dir| dir.join("go"));
+        let version =
+            exec::output(go, &["env", "GOVERSION"]).expect("failed to get the Go version");
+        assert!(
+            parse_minor_version(&version) >= Some(MIN_MINOR_VERSION),
+            "{version}"
+        );
     }
 
     /// Badger and its dependencies take a minute to compile.
     #[test]
-    #[ignore = "needs Go, and modules from the network"]
+    #[ignore = "requires Go and network access"]
     fn in_memory_store_matches_badger() {
-        let folder = prepare(&mut Steps::new()).expect("Go");
+        let dir = prepare(&mut Steps::new()).expect("failed to install Go");
         let mut command = exec::command("go");
         command.args(["test", "./..."]);
         command.current_dir(exec::root().join("tests/badger"));
-        choose(folder.as_deref(), &mut command).expect("a path");
-        let output = command.output().expect("Go starts");
-        let said = String::from_utf8_lossy(&output.stdout);
-        let errors = String::from_utf8_lossy(&output.stderr);
-        assert!(output.status.success(), "{said}{errors}");
+        add_to_path(dir.as_deref(), &mut command).expect("failed to set PATH");
+        let output = command.output().expect("failed to run Go");
+        let stdout = String::from_utf8_lossy(&output.stdout);
+        let stderr = String::from_utf8_lossy(&output.stderr);
+        assert!(output.status.success(), "{stdout}{stderr}");
     }
 
     #[test]
-    fn failed_tests_have_their_output() {
+    fn captures_output_of_failed_tests() {
         let log = "=== RUN   TestA\n--- PASS: TestA (0.00s)\n=== RUN   TestB\n    \
             b_test.go:7: no\n--- FAIL: TestB (0.10s)\n    --- FAIL: TestB/one (0.10s)\nFAIL\n";
-        let results = results(log);
+        let results = parse_results(log);
         assert_eq!((results.passed, results.failed.len()), (1, 1));
         assert_eq!(results.failed[0].name, "TestB");
         assert_eq!(results.failed[0].output[0], "b_test.go:7: no");

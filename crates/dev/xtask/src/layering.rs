@@ -12,8 +12,8 @@ use serde::Deserialize;
 use crate::exec;
 
 /// Crates with an explicit allowlist of workspace dependencies.
-const ONLY: [(&str, &[&str]); 13] = [
-    ("raft", &["types"]),
+const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 13] = [
+    ("raft", &["wasm-test", "types"]),
     ("port", &["types"]),
     ("protocol", &["i18n", "symptoms", "types"]),
     ("trace", &[]),
@@ -75,7 +75,8 @@ const ONLY: [(&str, &[&str]); 13] = [
 ];
 
 /// The crates that may depend on browser crates.
-const IN_BROWSERS: [&str; 8] = [
+const MAY_USE_BROWSER_CRATES: [&str; 9] = [
+    "wasm-test",
     "port",
     "wasi-host",
     "lab",
@@ -87,7 +88,7 @@ const IN_BROWSERS: [&str; 8] = [
 ];
 
 /// Name prefixes of browser crates.
-const BROWSER_CRATES: [&str; 7] = [
+const BROWSER_CRATE_PREFIXES: [&str; 7] = [
     "js-sys",
     "web-sys",
     "yew",
@@ -102,45 +103,52 @@ type Graph = BTreeMap<String, BTreeSet<String>>;
 
 /// Returns the layering violations in this workspace.
 pub(crate) fn problems() -> Result<Vec<String>> {
-    Ok(check(&layers()?, &workspace()?))
+    Ok(check(&read_layers()?, &read_workspace_graph()?))
 }
 
 /// Returns all forbidden dependencies in `graph`. `layers` lists the workspace crates in table
 /// order.
 fn check(layers: &[String], graph: &Graph) -> Vec<String> {
     let layer = |name: &str| layers.iter().position(|layer| layer == name);
-    let mut wrong = Vec::new();
+    let mut violations = Vec::new();
     for (from, targets) in graph {
         if layer(from).is_none() {
-            wrong.push(format!("{from} is not in the table of ARCHITECTURE.md"));
+            violations.push(format!("{from} is not in the table of ARCHITECTURE.md"));
         }
-        let only = ONLY.iter().find(|(name, _)| name == from);
+        let allowlist = ALLOWED_DEPENDENCIES.iter().find(|(name, _)| name == from);
         for to in targets {
-            let why = match layer(to) {
-                None if is_for_browsers(to) && !IN_BROWSERS.contains(&from.as_str()) => {
-                    "this crate also runs without a browser"
+            let reason = match layer(to) {
+                None if is_browser_crate(to)
+                    && !MAY_USE_BROWSER_CRATES.contains(&from.as_str()) =>
+                {
+                    "this crate must not depend on browser crates"
                 }
-                Some(_) if only.is_some_and(|(_, allowed)| !allowed.contains(&to.as_str())) => {
-                    "this crate may use fewer of ours"
+                Some(_)
+                    if allowlist.is_some_and(|(_, allowed)| !allowed.contains(&to.as_str())) =>
+                {
+                    "the dependency is not in this crate's allowlist"
                 }
                 Some(above) if layer(from).is_some_and(|below| below <= above) => {
-                    "a crate may use only those above it in ARCHITECTURE.md"
+                    "a crate may only depend on crates above it in ARCHITECTURE.md"
                 }
                 _ => continue,
             };
-            wrong.push(format!("{from} uses {to}: {why}"));
+            violations.push(format!("{from} uses {to}: {reason}"));
         }
     }
-    wrong
+    violations
 }
 
-fn is_for_browsers(name: &str) -> bool {
+fn is_browser_crate(name: &str) -> bool {
     // The `wasm-bindgen-cli` crates run on the build machine.
-    !name.starts_with("wasm-bindgen-cli") && BROWSER_CRATES.iter().any(|one| name.starts_with(one))
+    !name.starts_with("wasm-bindgen-cli")
+        && BROWSER_CRATE_PREFIXES
+            .iter()
+            .any(|prefix| name.starts_with(prefix))
 }
 
 /// Reads the workspace crates from the table in `ARCHITECTURE.md`, in order.
-fn layers() -> Result<Vec<String>> {
+fn read_layers() -> Result<Vec<String>> {
     let text = std::fs::read_to_string(exec::root().join("ARCHITECTURE.md"));
     let text = text.context("cannot read ARCHITECTURE.md")?;
     let name = |line: &str| Some(line.strip_prefix("| [`")?.split_once("`](")?.0.to_owned());
@@ -148,7 +156,7 @@ fn layers() -> Result<Vec<String>> {
 }
 
 /// Reads the workspace dependency graph from `cargo metadata`.
-fn workspace() -> Result<Graph> {
+fn read_workspace_graph() -> Result<Graph> {
     #[derive(Deserialize)]
     struct Metadata {
         packages: Vec<Package>,
@@ -166,11 +174,11 @@ fn workspace() -> Result<Graph> {
     command.args(["metadata", "--no-deps", "--format-version", "1"]);
     let output = command.output().context("cannot start cargo")?;
     let metadata: Metadata = serde_json::from_slice(&output.stdout).with_context(|| {
-        let words = String::from_utf8_lossy(&output.stderr).into_owned();
-        format!("cannot ask cargo about this workspace: {words}")
+        let stderr = String::from_utf8_lossy(&output.stderr).into_owned();
+        format!("cannot read the output of `cargo metadata`: {stderr}")
     })?;
     let packages = metadata.packages.into_iter().map(|package| {
-        let names = package.dependencies.into_iter().map(|one| one.name);
+        let names = package.dependencies.into_iter().map(|dep| dep.name);
         (package.name, names.collect())
     });
     Ok(packages.collect())
@@ -182,8 +190,8 @@ mod tests {
 
     #[test]
     fn reports_only_forbidden_dependencies() {
-        let layers = layers().expect("a table");
-        for (from, to, is_right) in [
+        let layers = read_layers().expect("failed to read the crate table");
+        for (from, to, is_allowed) in [
             ("types", "raft", false),
             ("raft", "raft", false),
             ("raft", "types", true),
@@ -199,8 +207,12 @@ mod tests {
             ("newcomer", "serde", false),
         ] {
             let graph = [(from.to_owned(), [to.to_owned()].into())].into();
-            let wrong = check(&layers, &graph);
-            assert_eq!(wrong.is_empty(), is_right, "{from}, {to}: {wrong:?}");
+            let violations = check(&layers, &graph);
+            assert_eq!(
+                violations.is_empty(),
+                is_allowed,
+                "{from}, {to}: {violations:?}"
+            );
         }
     }
 }

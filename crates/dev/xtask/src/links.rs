@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use anyhow::Result;
 
 /// Directories that contain no Markdown files of ours.
-const SKIPPED: [&str; 4] = [".git", "dist", "node_modules", "target"];
+const SKIPPED_DIRS: [&str; 4] = [".git", "dist", "node_modules", "target"];
 
 /// An inline link or image.
 pub(crate) struct Link<'a> {
@@ -50,7 +50,7 @@ fn markdown_files(directory: &Path) -> Result<Vec<PathBuf>> {
     let mut files = Vec::new();
     for entry in std::fs::read_dir(directory)? {
         let path = entry?.path();
-        if path.is_dir() && !SKIPPED.iter().any(|name| path.ends_with(name)) {
+        if path.is_dir() && !SKIPPED_DIRS.iter().any(|name| path.ends_with(name)) {
             files.extend(markdown_files(&path)?);
         } else if path.extension().is_some_and(|extension| extension == "md") {
             files.push(path);

@@ -11,7 +11,7 @@ use crate::tools;
 /// Options of `lint`.
 #[derive(Debug, Args)]
 pub(crate) struct Lint {
-    /// Format the sources first. Without this option nothing is changed.
+    /// Format the sources first. Without this option, no files are modified.
     #[arg(long)]
     fix: bool,
 }
@@ -20,12 +20,12 @@ pub(crate) struct Lint {
 pub(crate) fn run(options: &Lint, steps: &mut Steps) -> Result<()> {
     tools::prepare(&[], steps)?;
     let mut failed = Vec::new();
-    if options.fix && check("format", &["fmt", "--all"], steps).is_err() {
+    if options.fix && run_cargo("format", &["fmt", "--all"], steps).is_err() {
         failed.push("format");
     }
     for (name, arguments) in CHECKS {
         let arguments: Vec<&str> = arguments.split_whitespace().collect();
-        if check(name, &arguments, steps).is_err() {
+        if run_cargo(name, &arguments, steps).is_err() {
             failed.push(name);
         }
     }
@@ -63,9 +63,11 @@ const CHECKS: [(&str, &str); 5] = [
     ),
 ];
 
-fn check(name: &str, arguments: &[&str], steps: &mut Steps) -> Result<()> {
+fn run_cargo(name: &str, arguments: &[&str], steps: &mut Steps) -> Result<()> {
     let log = exec::report_dir("logs")?.join(format!("lint-{name}.log"));
     let mut command = exec::cargo();
     command.args(arguments).env("RUSTDOCFLAGS", "-D warnings");
-    steps.run(name, |progress| exec::logged(&mut command, &log, progress))
+    steps.run(name, |progress| {
+        exec::run_logged(&mut command, &log, progress)
+    })
 }

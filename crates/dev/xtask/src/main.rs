@@ -5,7 +5,7 @@
 //! touching existing installations. This program must be compiled before the page can be served, so
 //! it has few dependencies and no async runtime.
 
-#![allow(clippy::print_stdout, reason = "printing is what a task runner is for")]
+#![allow(clippy::print_stdout, reason = "this is a command-line tool")]
 
 mod bench;
 mod browsers;
@@ -30,6 +30,7 @@ mod style_checks;
 mod system_packages;
 mod test;
 mod tools;
+mod wasm_runner;
 #[cfg(test)]
 mod workflows;
 
@@ -54,36 +55,37 @@ struct Options {
 enum Command {
     /// Install the missing tools and run `trunk serve`.
     Serve(serve::Serve),
-    /// Run the tests: native, in WebAssembly, and of the page in a browser.
+    /// Run the native, WebAssembly and end-to-end tests.
     Test(test::Test),
     /// Install the missing tools, then build the release page and the documentation into `dist/`.
     Build,
-    /// Make a release in `target/release-files/`: a site with all engine versions, as an archive
+    /// Build a release in `target/release-files/`: a site with all engine versions, as an archive
     /// and as an npm package.
     Release(release::Release),
-    /// Check formatting, clippy, documentation and the rules of this repository.
+    /// Check formatting, clippy, documentation and the repository's style rules.
     Lint(lint::Lint),
-    /// Run a recording again and compare every hash.
+    /// Replay a recording and compare every hash.
     Replay(engine_tools::Arguments),
     /// Check exported disks offline.
     CheckDisk(engine_tools::Arguments),
-    /// Check which links of students reach the goal of an exercise. Exit code: 0 all, 1 not all, 2
-    /// nothing to judge.
+    /// Check which submissions reach the goal of an exercise. Exit codes: 0 all, 1 not all, 2 a
+    /// link, the list or the exercise cannot be checked.
     CheckLinks(engine_tools::Arguments),
-    /// Check whether a log breaks a rule of Raft. Exit code: 0 no, 1 yes, 2 nothing to judge.
+    /// Check a log for violations of Raft's invariants. Exit codes: 0 none, 1 violation,
+    /// 2 inconclusive.
     CheckLog(engine_tools::Arguments),
-    /// Run the tests of your own Raft over many schedules. Exit code: 0 no bug, 1 a bug, 2 no
-    /// verdict.
+    /// Run the tests of your own Raft over many schedules. Exit codes: 0 passed, 1 failed,
+    /// 2 inconclusive, 3 not every test has run.
     CheckRaft(engine_tools::Arguments),
-    /// Run seeds of the simulator on all cores, check each run, and count what was covered.
+    /// Run and check simulator seeds on all cores, and report coverage.
     Soak(engine_tools::Arguments),
-    /// Run the tests of the courses with a chosen number of seeds.
+    /// Run the course tests with a given number of seeds.
     Course(course::Course),
-    /// Remove what was built.
+    /// Remove build artifacts.
     Clean(clean::Clean),
     /// Take screenshots of the page into `target/shots/`.
     Shots(shots::Shots),
-    /// Compare the Raft core with raft-rs.
+    /// Benchmark the Raft core against raft-rs.
     Bench(bench::Bench),
     /// Trunk's `pre_build` hook: adds the WebAssembly target.
     #[command(hide = true)]
@@ -91,7 +93,10 @@ enum Command {
     /// Trunk's `post_build` hook: adds the generated files.
     #[command(hide = true)]
     FinishPage,
-    /// Print the sizes of the built page and everything that the tests measured.
+    /// Cargo's runner for WebAssembly tests.
+    #[command(hide = true)]
+    WasmRunner(wasm_runner::WasmRunner),
+    /// Measure the page's download size, latency and resource usage.
     Figures(figures::Figures),
 }
 
@@ -117,6 +122,7 @@ fn run(options: Options, steps: &mut Steps) -> Result<ExitCode> {
         Command::CheckLog(arguments) => return engine_tools::run("check-log", &arguments),
         Command::CheckRaft(arguments) => return engine_tools::check_raft(arguments, steps),
         Command::Soak(arguments) => return engine_tools::run("soak", &arguments),
+        Command::WasmRunner(command) => return wasm_runner::run(&command, steps),
         Command::FinishPage => page::finish(),
         Command::AddTarget => tools::add_wasm_target(),
         Command::Serve(command) => serve::run(&command, steps),

@@ -3,19 +3,19 @@
 //! Cargo's test harness and `wasm-bindgen-test-runner` use nearly the same format.
 
 /// Maximum lines of output kept for a failed test.
-const LINES_MAX: usize = 20;
+const MAX_OUTPUT_LINES: usize = 20;
 
 /// The combined results of all test binaries in a log.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct Results {
     pub(crate) passed: usize,
     pub(crate) ignored: usize,
-    pub(crate) failed: Vec<Failed>,
+    pub(crate) failed: Vec<FailedTest>,
 }
 
 /// A failed test.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(crate) struct Failed {
+pub(crate) struct FailedTest {
     pub(crate) name: String,
     /// The Cargo arguments that select the test binary, such as `-p raft --lib`.
     pub(crate) target: String,
@@ -25,34 +25,34 @@ pub(crate) struct Failed {
 
 impl Results {
     /// Parses a log and sums the results of all test binaries.
-    pub(crate) fn of(log: &str) -> Self {
+    pub(crate) fn parse(log: &str) -> Self {
         let mut results = Self::default();
-        let mut program = 0;
-        let mut quoted = None;
+        let mut binary_start = 0;
+        let mut capturing = None;
         for line in log.lines() {
             let failed = &mut results.failed;
-            if let Some((name, result)) = test_line(line) {
+            if let Some((name, result)) = parse_test_line(line) {
                 match result.split_whitespace().next() {
                     Some("ok") => results.passed += 1,
                     Some("ignored" | "ignored,") => results.ignored += 1,
-                    _ => failed.push(Failed {
+                    _ => failed.push(FailedTest {
                         name: name.to_owned(),
-                        ..Failed::default()
+                        ..FailedTest::default()
                     }),
                 }
             } else if let Some(title) = line.trim().strip_prefix("---- ") {
                 let name = title.split(' ').next().unwrap_or_default();
-                quoted = failed.iter().rposition(|failed| failed.name == name);
+                capturing = failed.iter().rposition(|failed| failed.name == name);
             } else if line == "failures:" || line.starts_with("test result: ") {
-                quoted = None;
+                capturing = None;
             } else if let Some((_, target)) = line.split_once("to rerun pass `") {
-                for failed in &mut failed[program..] {
+                for failed in &mut failed[binary_start..] {
                     target.trim_end_matches('`').clone_into(&mut failed.target);
                 }
-                program = failed.len();
-            } else if let Some(failed) = quoted.and_then(|at| failed.get_mut(at))
+                binary_start = failed.len();
+            } else if let Some(failed) = capturing.and_then(|index| failed.get_mut(index))
                 && !line.is_empty()
-                && failed.output.len() < LINES_MAX
+                && failed.output.len() < MAX_OUTPUT_LINES
             {
                 failed.output.push(line.to_owned());
             }
@@ -62,7 +62,7 @@ impl Results {
 }
 
 /// Splits a line such as `test a::b ... ok` into the test name and result.
-fn test_line(line: &str) -> Option<(&str, &str)> {
+fn parse_test_line(line: &str) -> Option<(&str, &str)> {
     line.strip_prefix("test ")?.split_once(" ... ")
 }
 
@@ -76,7 +76,7 @@ mod tests {
 running 3 tests
 test a::b ... ok
 test a::c ... FAILED
-test a::d ... ignored, further seeds
+test a::d ... ignored, slow: more seeds
 
 failures:
 
@@ -97,7 +97,7 @@ test e ... FAIL
 test result: FAILED. 0 passed; 1 failed;
 error: test failed, to rerun pass `-p tests --test wasm`
 ";
-        let failed = |name: &str, target: &str, output: &[&str]| Failed {
+        let failed = |name: &str, target: &str, output: &[&str]| FailedTest {
             name: name.to_owned(),
             target: target.to_owned(),
             output: output.iter().map(|line| (*line).to_owned()).collect(),
@@ -110,6 +110,6 @@ error: test failed, to rerun pass `-p tests --test wasm`
                 failed("e", "-p tests --test wasm", &["    log output"]),
             ],
         };
-        assert_eq!(Results::of(log), expected);
+        assert_eq!(Results::parse(log), expected);
     }
 }

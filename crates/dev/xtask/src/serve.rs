@@ -43,7 +43,7 @@ pub(crate) fn run(options: &Serve, steps: &mut Steps) -> Result<()> {
 }
 
 fn has_display() -> bool {
-    let set = |name: &str| std::env::var_os(name).is_some_and(|value| !value.is_empty());
+    let is_set = |name: &str| std::env::var_os(name).is_some_and(|value| !value.is_empty());
     let desktop = cfg!(any(target_os = "macos", target_os = "windows"));
-    std::env::var_os("CI").is_none() && (desktop || set("DISPLAY") || set("WAYLAND_DISPLAY"))
+    std::env::var_os("CI").is_none() && (desktop || is_set("DISPLAY") || is_set("WAYLAND_DISPLAY"))
 }

@@ -11,7 +11,7 @@ use crate::{exec, page, test};
 /// Options of `shots`.
 #[derive(Debug, Args)]
 pub(crate) struct Shots {
-    /// Use the page that is in `dist/` already.
+    /// Use the existing build in `dist/`.
     #[arg(long)]
     no_build: bool,
     /// Also replace the screenshot in the README.
@@ -26,18 +26,18 @@ pub(crate) fn run(options: &Shots, steps: &mut Steps) -> Result<()> {
         page::build_release(steps)?;
     }
     page::Trunk::prepare(page::Profile::Quick, steps)?.build_hooks(steps)?;
-    let folder = exec::report_dir("shots")?;
+    let dir = exec::report_dir("shots")?;
     let log = exec::report_dir("logs")?.join("shots.log");
-    let mut command = test::e2e("shots")?;
+    let mut command = test::e2e_command("shots")?;
     chromium.configure(&mut command);
-    command.env("E2E_SHOTS", &folder);
+    command.env("E2E_SHOTS", &dir);
     steps.run("shots", |progress| {
-        exec::logged(&mut command, &log, progress)
+        exec::run_logged(&mut command, &log, progress)
     })?;
     if options.readme {
         let image = exec::root().join("docs/guide/images/screenshot.png");
-        std::fs::copy(folder.join("partition-1440-light.png"), image)?;
+        std::fs::copy(dir.join("partition-1440-light.png"), image)?;
     }
-    println!("the screenshots are in {}", folder.display());
+    println!("the screenshots are in {}", dir.display());
     Ok(())
 }

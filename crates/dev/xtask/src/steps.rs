@@ -13,19 +13,19 @@ use crate::exec;
 /// The completed steps of a command and their durations.
 #[derive(Debug)]
 pub(crate) struct Steps {
-    began: Instant,
-    done: Vec<(String, Duration, bool)>,
-    terminal: bool,
+    start: Instant,
+    completed: Vec<(String, Duration, bool)>,
+    is_terminal: bool,
 }
 
 impl Steps {
     /// Starts the clock. A terminal shows a spinner; other outputs get plain lines.
     pub(crate) fn new() -> Self {
-        let terminal = std::io::stderr().is_terminal();
+        let is_terminal = std::io::stderr().is_terminal();
         Self {
-            began: Instant::now(),
-            done: Vec::new(),
-            terminal,
+            start: Instant::now(),
+            completed: Vec::new(),
+            is_terminal,
         }
     }
 
@@ -35,64 +35,73 @@ impl Steps {
         name: &str,
         work: impl FnOnce(&Progress) -> Result<T>,
     ) -> Result<T> {
-        let progress = Progress::start(name, self.terminal);
-        let began = Instant::now();
+        let progress = Progress::start(name, self.is_terminal);
+        let start = Instant::now();
         let result = work(&progress);
-        let took = began.elapsed();
-        progress.finish(took, result.is_ok());
-        self.done.push((name.to_owned(), took, result.is_ok()));
+        let elapsed = start.elapsed();
+        progress.finish(elapsed, result.is_ok());
+        self.completed
+            .push((name.to_owned(), elapsed, result.is_ok()));
         result
     }
 
     /// Runs two sequences of steps concurrently. Only the first shows a spinner, because two would
     /// overwrite each other.
-    pub(crate) fn both<A, B: Send>(
+    pub(crate) fn run_concurrently<A, B: Send>(
         &mut self,
         first: impl FnOnce(&mut Self) -> A,
         second: impl FnOnce(&mut Self) -> B + Send,
     ) -> Result<(A, B)> {
-        let mut beside = Self {
-            terminal: false,
+        let mut background = Self {
+            is_terminal: false,
             ..Self::new()
         };
-        let (one, other) = thread::scope(|scope| {
-            let other = scope.spawn(|| second(&mut beside));
-            (first(self), other.join())
+        let (first_result, second_result) = thread::scope(|scope| {
+            let handle = scope.spawn(|| second(&mut background));
+            (first(self), handle.join())
         });
-        let meanwhile = |(name, took, ok)| (format!("{name} (meanwhile)"), took, ok);
-        self.done.extend(beside.done.into_iter().map(meanwhile));
-        Ok((one, other.map_err(|_| anyhow!("a thread panicked"))?))
+        let mark_concurrent = |(name, elapsed, ok)| (format!("{name} (concurrent)"), elapsed, ok);
+        self.completed
+            .extend(background.completed.into_iter().map(mark_concurrent));
+        Ok((
+            first_result,
+            second_result.map_err(|_| anyhow!("a thread panicked"))?,
+        ))
     }
 
     /// Runs a command as one step. Its output goes to `target/logs/NAME.log`.
-    pub(crate) fn logged(&mut self, name: &str, command: &mut Command) -> Result<()> {
+    pub(crate) fn run_command(&mut self, name: &str, command: &mut Command) -> Result<()> {
         let log = exec::report_dir("logs")?.join(format!("{name}.log"));
-        self.run(name, |progress| exec::logged(command, &log, progress))
+        self.run(name, |progress| exec::run_logged(command, &log, progress))
     }
 
     /// Prints and clears the recorded timings, if there are any.
     pub(crate) fn print_times(&mut self) {
-        if self.done.is_empty() {
+        if self.completed.is_empty() {
             return;
         }
         let width = self
-            .done
+            .completed
             .iter()
             .map(|(name, ..)| name.len())
             .max()
             .unwrap_or(0)
             .max(5);
         println!("\ntime per step");
-        for (name, took, ok) in self.done.drain(..) {
+        for (name, elapsed, ok) in self.completed.drain(..) {
             let mark = if ok { "" } else { "  failed" };
-            println!("  {name:width$}  {:>8}{mark}", seconds(took));
+            println!("  {name:width$}  {:>8}{mark}", format_duration(elapsed));
         }
-        println!("  {:width$}  {:>8}", "total", seconds(self.began.elapsed()));
+        println!(
+            "  {:width$}  {:>8}",
+            "total",
+            format_duration(self.start.elapsed())
+        );
     }
 }
 
 /// Formats a duration: `0.4 s`, `2 min 05 s`.
-pub(crate) fn seconds(time: Duration) -> String {
+pub(crate) fn format_duration(time: Duration) -> String {
     if time.as_secs() < 60 {
         return format!("{}.{} s", time.as_secs(), time.subsec_millis() / 100);
     }
@@ -107,8 +116,8 @@ pub(crate) struct Progress {
 }
 
 impl Progress {
-    fn start(name: &str, terminal: bool) -> Self {
-        let bar = terminal.then(|| {
+    fn start(name: &str, is_terminal: bool) -> Self {
+        let bar = is_terminal.then(|| {
             let style = ProgressStyle::with_template("{spinner} {prefix}  {elapsed}  {wide_msg}")
                 .unwrap_or_else(|_| ProgressStyle::default_spinner());
             let bar = ProgressBar::new_spinner().with_style(style);
@@ -140,11 +149,11 @@ impl Progress {
         }
     }
 
-    fn finish(&self, took: Duration, ok: bool) {
-        let word = if ok { "done" } else { "FAILED" };
+    fn finish(&self, elapsed: Duration, ok: bool) {
+        let status = if ok { "done" } else { "FAILED" };
         if let Some(bar) = &self.bar {
             bar.finish_and_clear();
         }
-        println!("{} {word} in {}", self.name, seconds(took));
+        println!("{} {status} in {}", self.name, format_duration(elapsed));
     }
 }

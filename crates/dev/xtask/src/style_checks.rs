@@ -14,12 +14,12 @@ use crate::layering;
 use crate::steps::Progress;
 
 /// A file must have fewer lines than this.
-const FILE_LINES_MAX: usize = 800;
+const FILE_LINE_LIMIT: usize = 800;
 /// Maximum line width.
-const COLUMNS_MAX: usize = 100;
+const MAX_COLUMNS: usize = 100;
 
 /// The core crates, which must be deterministic.
-const CORE: [&str; 9] = [
+const CORE_CRATES: [&str; 9] = [
     "core/types",
     "core/raft",
     "core/raftstore",
@@ -31,9 +31,9 @@ const CORE: [&str; 9] = [
     "check/mutants",
 ];
 /// Each core crate must have this attribute in its root file.
-const NO_FLOATS: &str = "#![deny(clippy::float_arithmetic)]";
+const DENY_FLOATS_ATTRIBUTE: &str = "#![deny(clippy::float_arithmetic)]";
 /// The `clippy.toml` of each core crate must ban at least these.
-const BANNED: [&str; 6] = [
+const BANNED_TYPES: [&str; 6] = [
     "f32",
     "f64",
     "std::collections::HashMap",
@@ -45,7 +45,7 @@ const BANNED: [&str; 6] = [
 /// The UI languages. The first is the reference for the others.
 const LOCALES: [&str; 2] = ["en", "zh-CN"];
 /// File name prefixes of the locale files. Each must exist in every language.
-const TEXTS: [&str; 7] = [
+const LOCALE_FILE_PREFIXES: [&str; 7] = [
     "",
     "checker.",
     "more.",
@@ -64,14 +64,14 @@ pub(crate) fn run(progress: &Progress) -> Result<()> {
     if problems.is_empty() {
         Ok(())
     } else {
-        bail!("{} breaches of our rules", problems.len())
+        bail!("{} style violations", problems.len())
     }
 }
 
 /// Returns all violations in a working tree.
 fn problems(root: &Path) -> Result<Vec<String>> {
     let mut problems = Vec::new();
-    for file in sources(root)? {
+    for file in rust_sources(root)? {
         let name = file
             .strip_prefix(root)
             .unwrap_or(&file)
@@ -79,44 +79,46 @@ fn problems(root: &Path) -> Result<Vec<String>> {
             .to_string();
         let text = read(&file)?;
         problems.extend(
-            sizes(&text)
+            check_lengths(&text)
                 .into_iter()
                 .map(|problem| format!("{name}:{problem}")),
         );
     }
     problems.extend(layering::problems()?);
-    for name in CORE {
-        let folder = root.join("crates").join(name);
-        let bans = std::fs::read_to_string(folder.join("clippy.toml")).unwrap_or_default();
-        let missing = BANNED
+    for name in CORE_CRATES {
+        let dir = root.join("crates").join(name);
+        let bans = std::fs::read_to_string(dir.join("clippy.toml")).unwrap_or_default();
+        let missing = BANNED_TYPES
             .iter()
             .filter(|banned| !bans.contains(&format!("\"{banned}\"")));
         problems.extend(
             missing.map(|banned| format!("crates/{name}/clippy.toml does not ban {banned}")),
         );
-        let crate_root = std::fs::read_to_string(folder.join("src/lib.rs")).unwrap_or_default();
-        if !crate_root.contains(NO_FLOATS) {
-            problems.push(format!("crates/{name}/src/lib.rs lacks `{NO_FLOATS}`"));
+        let crate_root = std::fs::read_to_string(dir.join("src/lib.rs")).unwrap_or_default();
+        if !crate_root.contains(DENY_FLOATS_ATTRIBUTE) {
+            problems.push(format!(
+                "crates/{name}/src/lib.rs is missing `{DENY_FLOATS_ATTRIBUTE}`"
+            ));
         }
     }
-    problems.extend(locales(&root.join("www/locales"))?);
-    problems.extend(styles(root)?);
+    problems.extend(check_locales(&root.join("www/locales"))?);
+    problems.extend(check_css_classes(root)?);
     problems.extend(crate::links::problems(root)?);
     Ok(problems)
 }
 
 /// Returns all Rust source files in the repository.
-fn sources(root: &Path) -> Result<Vec<PathBuf>> {
-    let mut folders = vec![root.join("crates"), root.join("tests")];
+fn rust_sources(root: &Path) -> Result<Vec<PathBuf>> {
+    let mut dirs = vec![root.join("crates"), root.join("tests")];
     let mut files = Vec::new();
-    while let Some(folder) = folders.pop() {
-        let entries = std::fs::read_dir(&folder)
-            .with_context(|| format!("cannot read {}", folder.display()))?;
+    while let Some(dir) = dirs.pop() {
+        let entries =
+            std::fs::read_dir(&dir).with_context(|| format!("cannot read {}", dir.display()))?;
         for entry in entries {
-            let path = entry.context("cannot read a folder")?.path();
+            let path = entry.context("cannot read a directory entry")?.path();
             if path.is_dir() {
                 if path.file_name().is_none_or(|name| name != "target") {
-                    folders.push(path);
+                    dirs.push(path);
                 }
             } else if path.extension().is_some_and(|extension| extension == "rs") {
                 files.push(path);
@@ -132,19 +134,19 @@ fn read(path: &Path) -> Result<String> {
 }
 
 /// Reports an overlong file and overlong lines, each with a line number.
-fn sizes(text: &str) -> Vec<String> {
+fn check_lengths(text: &str) -> Vec<String> {
     let mut problems = Vec::new();
     let lines = text.lines().count();
-    if lines >= FILE_LINES_MAX {
+    if lines >= FILE_LINE_LIMIT {
         problems.push(format!(
-            "1: {lines} lines, a file has fewer than {FILE_LINES_MAX}"
+            "1: {lines} lines, must be fewer than {FILE_LINE_LIMIT}"
         ));
     }
     for (index, line) in text.lines().enumerate() {
         let columns = line.chars().count();
-        if columns > COLUMNS_MAX {
+        if columns > MAX_COLUMNS {
             problems.push(format!(
-                "{}: {columns} columns, at most {COLUMNS_MAX}",
+                "{}: {columns} columns, the limit is {MAX_COLUMNS}",
                 index + 1
             ));
         }
@@ -153,66 +155,66 @@ fn sizes(text: &str) -> Vec<String> {
 }
 
 /// Reports locale keys that are missing in some language.
-fn locales(folder: &Path) -> Result<Vec<String>> {
+fn check_locales(dir: &Path) -> Result<Vec<String>> {
     let mut problems = Vec::new();
-    for texts in TEXTS {
-        let [first, others @ ..] = LOCALES.map(|language| format!("{texts}{language}.ftl"));
+    for prefix in LOCALE_FILE_PREFIXES {
+        let [first, others @ ..] = LOCALES.map(|language| format!("{prefix}{language}.ftl"));
         let names = others.iter().chain([&first]);
-        if let Some(name) = names.clone().find(|name| !folder.join(name).exists()) {
+        if let Some(name) = names.clone().find(|name| !dir.join(name).exists()) {
             problems.push(format!("www/locales/{name} is missing"));
             continue;
         }
-        let known = keys(&read(&folder.join(&first))?);
+        let known = parse_fluent_keys(&read(&dir.join(&first))?);
         for name in &others {
-            let other = keys(&read(&folder.join(name))?);
+            let other = parse_fluent_keys(&read(&dir.join(name))?);
             let missing = known.difference(&other);
-            problems.extend(missing.map(|key| format!("{name} lacks the key `{key}`")));
+            problems.extend(missing.map(|key| format!("{name} is missing the key `{key}`")));
             let extra = other.difference(&known);
-            problems.extend(extra.map(|key| format!("{first} lacks the key `{key}`")));
+            problems.extend(extra.map(|key| format!("{first} is missing the key `{key}`")));
         }
     }
     Ok(problems)
 }
 
 /// Reports CSS classes that neither the page nor its scripts use.
-fn styles(root: &Path) -> Result<Vec<String>> {
-    let mut users = read(&root.join("index.html"))? + &read(&root.join("www/icons.svg"))?;
-    for file in sources(root)? {
-        let folders = [
+fn check_css_classes(root: &Path) -> Result<Vec<String>> {
+    let mut usages = read(&root.join("index.html"))? + &read(&root.join("www/icons.svg"))?;
+    for file in rust_sources(root)? {
+        let dirs = [
             "crates/web/app",
             "crates/web/app-logic",
             "crates/lab/lab-worker",
         ];
-        if folders.iter().any(|one| file.starts_with(root.join(one))) {
-            users.push_str(&read(&file)?);
+        if dirs.iter().any(|dir| file.starts_with(root.join(dir))) {
+            usages.push_str(&read(&file)?);
         }
     }
     let mut sheets = String::new();
-    for (folder, text) in [("www", &mut users), ("www/styles", &mut sheets)] {
-        for entry in std::fs::read_dir(root.join(folder)).context("cannot read the styles")? {
-            let path = entry.context("cannot read a folder")?.path();
+    for (dir, text) in [("www", &mut usages), ("www/styles", &mut sheets)] {
+        for entry in std::fs::read_dir(root.join(dir)).context("cannot read the styles")? {
+            let path = entry.context("cannot read a directory entry")?.path();
             if path
                 .extension()
-                .is_some_and(|ending| ending == "js" || ending == "css")
+                .is_some_and(|extension| extension == "js" || extension == "css")
             {
                 text.push_str(&read(&path)?);
             }
         }
     }
-    let unused = unused_classes(&sheets, &users).into_iter();
+    let unused = unused_classes(&sheets, &usages).into_iter();
     Ok(unused
-        .map(|class| format!("www/styles: nothing has the class `{class}`"))
+        .map(|class| format!("www/styles: unused class `{class}`"))
         .collect())
 }
 
-/// Returns the classes in `sheets` that do not occur as a word in `users`.
-fn unused_classes<'a>(sheets: &'a str, users: &str) -> BTreeSet<&'a str> {
-    let is_name = |letter: char| letter.is_ascii_alphanumeric() || letter == '-';
-    let used: BTreeSet<&str> = users.split(|letter| !is_name(letter)).collect();
+/// Returns the classes in `sheets` that do not occur as a word in `usages`.
+fn unused_classes<'a>(sheets: &'a str, usages: &str) -> BTreeSet<&'a str> {
+    let is_name_char = |c: char| c.is_ascii_alphanumeric() || c == '-';
+    let used: BTreeSet<&str> = usages.split(|c| !is_name_char(c)).collect();
     let selectors = sheets.split('{').filter_map(|text| text.rsplit('}').next());
     selectors
         .flat_map(|selector| selector.split('.').skip(1))
-        .filter_map(|class| class.split(|letter| !is_name(letter)).next())
+        .filter_map(|class| class.split(|c| !is_name_char(c)).next())
         .filter(|class| class.starts_with(|first: char| first.is_ascii_alphabetic()))
         // `is-*` class names are built at run time from state names.
         .filter(|class| !class.starts_with("is-") && !used.contains(class))
@@ -220,7 +222,7 @@ fn unused_classes<'a>(sheets: &'a str, users: &str) -> BTreeSet<&'a str> {
 }
 
 /// Returns the message keys in a Fluent file, including attributes as `key.attribute`.
-fn keys(text: &str) -> BTreeSet<String> {
+fn parse_fluent_keys(text: &str) -> BTreeSet<String> {
     let mut keys = BTreeSet::new();
     let mut message = String::new();
     for line in text.lines() {
@@ -243,20 +245,23 @@ mod tests {
 
     #[test]
     fn working_tree_passes_style_checks() {
-        let problems = problems(&exec::root()).expect("the working tree can be read");
+        let problems = problems(&exec::root()).expect("failed to read the working tree");
         assert!(problems.is_empty(), "{}", problems.join("\n"));
     }
 
     #[test]
     fn reports_long_files_and_lines() {
-        let long_file = "\n".repeat(FILE_LINES_MAX);
-        assert_eq!(sizes(&long_file).len(), 1);
+        let long_file = "\n".repeat(FILE_LINE_LIMIT);
+        assert_eq!(check_lengths(&long_file).len(), 1);
         assert_eq!(
-            sizes(&"\n".repeat(FILE_LINES_MAX - 1)),
+            check_lengths(&"\n".repeat(FILE_LINE_LIMIT - 1)),
             Vec::<String>::new()
         );
-        assert_eq!(sizes(&"ä".repeat(COLUMNS_MAX)), Vec::<String>::new());
-        assert_eq!(sizes(&"ä".repeat(COLUMNS_MAX + 1)).len(), 1);
+        assert_eq!(
+            check_lengths(&"ä".repeat(MAX_COLUMNS)),
+            Vec::<String>::new()
+        );
+        assert_eq!(check_lengths(&"ä".repeat(MAX_COLUMNS + 1)).len(), 1);
     }
 
     #[test]
@@ -272,7 +277,7 @@ mod tests {
     fn parses_fluent_keys() {
         let english =
             "# words = none\nstart = Start\n    .title = Starts\nterm-{ x }\n-brand = R\n";
-        let wanted: Vec<_> = keys(english).into_iter().collect();
-        assert_eq!(wanted, ["-brand", "start", "start.title"]);
+        let keys: Vec<_> = parse_fluent_keys(english).into_iter().collect();
+        assert_eq!(keys, ["-brand", "start", "start.title"]);
     }
 }

@@ -20,7 +20,12 @@ pub(crate) struct SystemPackage {
 
 /// Returns the paths of these programs, installing any that are missing. Runs as one step.
 pub(crate) fn prepare(needed: &[SystemPackage], steps: &mut Steps) -> Result<Vec<PathBuf>> {
-    let find = |needed: &SystemPackage| needed.programs.iter().find_map(|name| exec::find(name));
+    let find = |needed: &SystemPackage| {
+        needed
+            .programs
+            .iter()
+            .find_map(|name| exec::find_program(name))
+    };
     steps.run("packages", |progress| {
         let missing = needed.iter().filter(|needed| find(needed).is_none());
         let missing: Vec<&str> = missing
@@ -40,13 +45,13 @@ pub(crate) fn prepare(needed: &[SystemPackage], steps: &mut Steps) -> Result<Vec
 
 fn install(packages: &[&str], progress: &Progress) -> Result<()> {
     let names = packages.join(" ");
-    let by_hand = format!("sudo apt-get install -y --no-install-recommends {names}");
+    let manual_command = format!("sudo apt-get install -y --no-install-recommends {names}");
     let is_root = exec::output("id", &["-u"]).is_some_and(|id| id == "0");
     let may_install = is_root || exec::output("sudo", &["-n", "true"]).is_some();
-    if exec::find("apt-get").is_none() || !may_install {
+    if exec::find_program("apt-get").is_none() || !may_install {
         bail!(
-            "packages are missing. Install them and run this again: `{by_hand}`, or the same with \
-             your system's package manager"
+            "required packages are missing: install them with `{manual_command}` or with \
+             your system's package manager, then try again"
         );
     }
     progress.println(&format!("  installing {names}"));
@@ -57,7 +62,7 @@ fn install(packages: &[&str], progress: &Progress) -> Result<()> {
         if !is_root {
             command.args(["-n", "sh"]);
         }
-        exec::logged(command.args(["-c", &line]), &logs.join(log), progress)
+        exec::run_logged(command.args(["-c", &line]), &logs.join(log), progress)
     };
     // Ignore a failed update, because the packages may still be installable.
     drop(apt_get("update", "install-lists.log"));

@@ -10,25 +10,18 @@ use std::process::Command;
 use anyhow::{Context, Result, anyhow, bail};
 use clap::{Args, ValueEnum};
 
-use crate::browsers::{Browser, Installed};
+use crate::browsers::{Browser, InstalledBrowser};
 use crate::engine_tools;
 use crate::exec;
 use crate::go_tests;
 use crate::page::{self, Profile, Trunk};
-use crate::results::{Failed, Results};
+use crate::results::{FailedTest, Results};
 use crate::steps::Steps;
 use crate::tools::{self, AXE, GECKODRIVER, InstalledTools, MDBOOK, REVEAL, WASM_TARGET};
-use crate::{examples, release};
-
-/// Timeouts in seconds for a browser suite and for starting its driver.
-const BROWSER_SECONDS_MAX: &str = "600";
-const DRIVER_SECONDS_MAX: &str = "60";
-
-/// Failed end-to-end tests are retried once on their own if no more than this many failed.
-const MAX_RETRIES: usize = 3;
+use crate::{examples, release, wasm_runner};
 
 /// End-to-end tests whose results do not depend on the browser, so they are skipped in Firefox.
-const ONLY_IN_CHROMIUM: &[&str] = &[
+const CHROMIUM_ONLY_TESTS: &[&str] = &[
     "basics::cluster_works_with",
     "checks::",
     "clusters::duplicate_cluster_name",
@@ -86,35 +79,35 @@ pub(crate) struct Test {
     /// Run only these groups.
     #[arg(long, value_delimiter = ',', value_name = "GROUP")]
     only: Vec<Group>,
-    /// Passed on to every test program, for example to filter tests by name.
+    /// Passed to every test binary, for example to filter tests by name.
     #[arg(last = true)]
     rest: Vec<String>,
 }
 
-/// The groups of tests, in the order of the table of results.
+/// The test groups, in the order of the summary table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
 enum Group {
     /// Unit, integration and documentation tests, without a browser.
     Native,
-    /// The kit for students' programs, in Go.
+    /// The Go tests of raftkit.
     Go,
-    /// The engine in WebAssembly under Node.
-    Node,
-    /// The engine's disk in a worker in Chromium.
+    /// Components, store workers, IndexedDB and golden hashes, under `wasm-bindgen-test` in
+    /// Chromium.
     Chromium,
-    /// The page in Chromium.
+    /// The `raft`, `raftstore` and course tests, under `wasm-bindgen-test` in Chromium.
+    Core,
+    /// End-to-end tests in Chromium.
     E2eChromium,
-    /// The engine in a worker in Firefox.
+    /// The `chromium` group's tests, in Firefox.
     Firefox,
-    /// The page for visitors in Firefox.
+    /// End-to-end tests of the release page in Firefox.
     E2eFirefox,
 }
 
 /// The groups that run without `--all`.
-const DEFAULT_GROUPS: [Group; 5] = [
+const DEFAULT_GROUPS: [Group; 4] = [
     Group::Native,
     Group::Go,
-    Group::Node,
     Group::Chromium,
     Group::E2eChromium,
 ];
@@ -127,15 +120,15 @@ impl Group {
 
     fn browser(self) -> Option<Browser> {
         match self {
-            Self::Native | Self::Go | Self::Node => None,
-            Self::Chromium | Self::E2eChromium => Some(Browser::Chromium),
+            Self::Native | Self::Go => None,
+            Self::Chromium | Self::Core | Self::E2eChromium => Some(Browser::Chromium),
             Self::Firefox | Self::E2eFirefox => Some(Browser::Firefox),
         }
     }
 
     /// Returns the command that reruns a single failed test.
-    fn rerun_command(self, test: &Failed, all: bool) -> String {
-        let Failed { name, target, .. } = test;
+    fn rerun_command(self, test: &FailedTest, all: bool) -> String {
+        let FailedTest { name, target, .. } = test;
         let ignored = if all { "--include-ignored " } else { "" };
         match self {
             Self::Go => format!("cd crates/lab/raftkit && go test -run '^{name}$' ./..."),
@@ -155,10 +148,19 @@ struct Outcome {
     error: Option<anyhow::Error>,
 }
 
+impl Outcome {
+    fn merge(&mut self, other: Self) {
+        self.results.passed += other.results.passed;
+        self.results.ignored += other.results.ignored;
+        self.results.failed.extend(other.results.failed);
+        self.error = self.error.take().or(other.error);
+    }
+}
+
 /// The tools, browsers and site that the test groups need.
-struct Prepared {
+struct TestEnvironment {
     tools: InstalledTools,
-    browsers: Vec<Installed>,
+    browsers: Vec<InstalledBrowser>,
     /// `None` if no end-to-end tests were selected.
     site: Option<TestSite>,
     /// The Go directory, which end-to-end tests need to build student programs. `None` if Go is on
@@ -171,7 +173,7 @@ struct TestSite {
     /// The page built with the `quick` profile.
     page: PathBuf,
     /// Environment variables that point to the other assets.
-    folders: Vec<(&'static str, PathBuf)>,
+    asset_paths: Vec<(&'static str, PathBuf)>,
     /// `PATH` with Trunk and its tools.
     trunk_path: OsString,
 }
@@ -182,16 +184,19 @@ impl TestSite {
         let page = exec::report_dir("page/quick")?;
         trunk.build(&page, steps)?;
         trunk.build_hooks(steps)?;
-        let mut folders = vec![
+        let mut asset_paths = vec![
             ("E2E_EXAMPLES", examples::build(&page, tools, steps)?),
             ("E2E_AXE", tools.program(AXE.program)?),
         ];
         if options.all {
-            folders.push(("E2E_RELEASES", release::for_tests(&page, &trunk, steps)?));
+            asset_paths.push((
+                "E2E_RELEASES",
+                release::build_test_sites(&page, &trunk, steps)?,
+            ));
         }
         Ok(Self {
             page,
-            folders,
+            asset_paths,
             trunk_path: trunk.path()?,
         })
     }
@@ -217,54 +222,61 @@ pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
     };
     let go = go.as_deref();
     let has = |group| groups.contains(&group);
-    let ((), (in_go, prepared)) = steps.both(
+    let ((), (go_outcome, environment)) = steps.run_concurrently(
         |steps| compile(&groups, steps),
         |steps| {
             // A name filter selects Rust tests only.
             let is_wanted = has(Group::Go) && options.rest.is_empty();
-            let in_go = is_wanted.then(|| (Group::Go, in_go(go, steps)));
-            (in_go, prepare(options, &groups, go, steps))
+            let go_outcome = is_wanted.then(|| (Group::Go, run_go_tests(go, steps)));
+            (go_outcome, prepare(options, &groups, go, steps))
         },
     )?;
-    let run =
-        |these: &[Group], steps: &mut Steps| run_all(these, &prepared, &groups, options, steps);
+    let run = |batch: &[Group], steps: &mut Steps| {
+        run_groups(batch, &environment, &groups, options, steps)
+    };
     // End-to-end tests are often idle, so run the other groups alongside them.
-    let (of_page, others) = steps.both(
+    let (e2e_outcomes, others) = steps.run_concurrently(
         |steps| run(&[Group::E2eChromium, Group::E2eFirefox], steps),
         |steps| {
-            let mut others = run(&[Group::Node, Group::Chromium, Group::Firefox], steps);
-            others.extend(has(Group::Native).then(|| (Group::Native, native(options, go, steps))));
+            let mut others = run(&[Group::Chromium, Group::Core, Group::Firefox], steps);
+            others.extend(
+                has(Group::Native).then(|| (Group::Native, run_native_tests(options, go, steps))),
+            );
             others
         },
     )?;
-    let mut outcomes: Vec<_> = in_go.into_iter().chain(of_page).chain(others).collect();
+    let mut outcomes: Vec<_> = go_outcome
+        .into_iter()
+        .chain(e2e_outcomes)
+        .chain(others)
+        .collect();
     outcomes.sort_by_key(|(group, _)| *group);
-    conclude(options, outcomes, steps)
+    print_summary(options, outcomes, steps)
 }
 
 /// Precompiles the native tests. Errors are reported later, when the group runs.
 fn compile(groups: &BTreeSet<Group>, steps: &mut Steps) {
     if groups.contains(&Group::Native) {
-        let mut command = workspace_test();
+        let mut command = workspace_test_command();
         command.args(["--no-run", "--tests"]);
-        drop(stage("compile", &mut command, steps));
+        drop(run_stage("compile", &mut command, steps));
     }
 }
 
-/// Sequentially runs the groups in `these` that are also in `chosen`.
-fn run_all(
-    these: &[Group],
-    prepared: &Result<Prepared>,
-    chosen: &BTreeSet<Group>,
+/// Sequentially runs the groups in `batch` that are also in `selected`.
+fn run_groups(
+    batch: &[Group],
+    environment: &Result<TestEnvironment>,
+    selected: &BTreeSet<Group>,
     options: &Test,
     steps: &mut Steps,
 ) -> Vec<(Group, Result<Outcome>)> {
-    let run = |group: &Group| match prepared {
-        Ok(prepared) => (*group, prepared.run(*group, options, steps)),
+    let run = |group: &Group| match environment {
+        Ok(environment) => (*group, environment.run(*group, options, steps)),
         Err(error) => (*group, Err(anyhow!("{error:#}"))),
     };
-    let these = these.iter().filter(|group| chosen.contains(group));
-    these.map(run).collect()
+    let batch = batch.iter().filter(|group| selected.contains(group));
+    batch.map(run).collect()
 }
 
 /// Builds the page and installs the tools that the groups need.
@@ -273,7 +285,7 @@ fn prepare(
     groups: &BTreeSet<Group>,
     go: Option<&Path>,
     steps: &mut Steps,
-) -> Result<Prepared> {
+) -> Result<TestEnvironment> {
     let has = |wanted: &[Group]| wanted.iter().any(|group| groups.contains(group));
     let mut needed = Vec::new();
     let needs_page = has(&[Group::E2eChromium, Group::E2eFirefox]);
@@ -298,7 +310,7 @@ fn prepare(
     if has(&[Group::E2eFirefox]) {
         page::compile(Profile::Release, steps)?;
     }
-    if has(&[Group::Node, Group::Chromium, Group::Firefox]) {
+    if has(&[Group::Chromium, Group::Core, Group::Firefox]) {
         tools = tools.with_test_runner(steps)?;
     }
     let site = needs_page.then(|| TestSite::build(options, &tools, steps));
@@ -306,7 +318,7 @@ fn prepare(
     if has(&[Group::E2eFirefox]) {
         page::build_release(steps)?;
     }
-    Ok(Prepared {
+    Ok(TestEnvironment {
         tools,
         browsers,
         site,
@@ -315,121 +327,98 @@ fn prepare(
 }
 
 /// Runs the native workspace tests.
-fn native(options: &Test, go: Option<&Path>, steps: &mut Steps) -> Result<Outcome> {
-    let mut command = workspace_test();
-    go_tests::choose(go, &mut command)?;
-    if cfg!(unix) && exec::find("nice").is_some() {
+fn run_native_tests(options: &Test, go: Option<&Path>, steps: &mut Steps) -> Result<Outcome> {
+    let mut command = workspace_test_command();
+    go_tests::add_to_path(go, &mut command)?;
+    if cfg!(unix) && exec::find_program("nice").is_some() {
         // These tests use virtual time, so give the browsers CPU priority.
         command.args(["--config", "target.'cfg(unix)'.runner = 'nice'"]);
     }
     command.args(["--no-fail-fast", "--"]);
-    stage("native", command.args(options.arguments()), steps)
+    run_stage("native", command.args(options.arguments()), steps)
 }
 
 /// Runs the Go tests.
-fn in_go(go: Option<&Path>, steps: &mut Steps) -> Result<Outcome> {
+fn run_go_tests(go: Option<&Path>, steps: &mut Steps) -> Result<Outcome> {
     let mut command = go_tests::command();
-    go_tests::choose(go, &mut command)?;
+    go_tests::add_to_path(go, &mut command)?;
     let log = exec::report_dir("logs")?.join("go.log");
-    let ran = steps.run("go", |progress| exec::logged(&mut command, &log, progress));
+    let result = steps.run("go", |progress| {
+        exec::run_logged(&mut command, &log, progress)
+    });
     Ok(Outcome {
-        results: go_tests::results(&std::fs::read_to_string(&log)?),
-        error: ran.err(),
+        results: go_tests::parse_results(&std::fs::read_to_string(&log)?),
+        error: result.err(),
     })
 }
 
-impl Prepared {
+impl TestEnvironment {
     fn run(&self, group: Group, options: &Test, steps: &mut Steps) -> Result<Outcome> {
         match group {
-            Group::Native => native(options, self.go.as_deref(), steps),
-            Group::Go => in_go(self.go.as_deref(), steps),
-            Group::Node => {
-                // This test writes the native hashes that the Node run is compared against.
-                stage("fresh", workspace_test().args(["--test", "fresh"]), steps)?;
-                self.in_wasm(group, &["disk::"], options, steps)
+            Group::Native => run_native_tests(options, self.go.as_deref(), steps),
+            Group::Go => run_go_tests(self.go.as_deref(), steps),
+            Group::Chromium | Group::Firefox => {
+                if options.all {
+                    // This test writes the native hashes that the browser's are compared against.
+                    run_stage(
+                        "fresh",
+                        workspace_test_command().args(["--test", "fresh"]),
+                        steps,
+                    )?;
+                }
+                let mut command = self.wasm_test_command(group, "--package tests --tests")?;
+                run_stage(&group.name(), command.args(options.arguments()), steps)
             }
-            // Chromium uses the same WebAssembly engine as Node, so skip the hash tests.
-            Group::Chromium => self.in_wasm(group, &["fresh::", "golden::"], options, steps),
-            Group::Firefox => self.in_wasm(group, &["fresh::"], options, steps),
-            Group::E2eChromium | Group::E2eFirefox => self.end_to_end(group, options, steps),
+            // The ignored tests only add seeds, which the native run covers.
+            Group::Core => {
+                let mut core = self.wasm_test_command(group, "-p raft -p raftstore --tests")?;
+                let mut outcome = run_stage("core", core.args(&options.rest), steps)?;
+                let mut course = self.wasm_test_command(group, "-p scenario --test course")?;
+                outcome.merge(run_stage("course", course.args(&options.rest), steps)?);
+                Ok(outcome)
+            }
+            Group::E2eChromium | Group::E2eFirefox => self.run_e2e_tests(group, options, steps),
         }
     }
 
-    /// Sets the environment for the browser of this group.
-    fn choose_browser(&self, group: Group, command: &mut Command) {
+    fn browser(&self, group: Group) -> Result<&InstalledBrowser> {
         let mut browsers = self.browsers.iter();
-        if let Some(chosen) = browsers.find(|one| Some(one.browser) == group.browser()) {
-            chosen.configure(command);
-        }
+        let browser = browsers.find(|installed| Some(installed.browser) == group.browser());
+        browser.context("the browser was not installed")
     }
 
-    /// Runs the engine tests in WebAssembly, skipping the modules in `without`.
-    fn in_wasm(
-        &self,
-        group: Group,
-        without: &[&str],
-        options: &Test,
-        steps: &mut Steps,
-    ) -> Result<Outcome> {
+    /// Returns the command that runs the `selection` of targets under `wasm-bindgen-test`.
+    fn wasm_test_command(&self, group: Group, selection: &str) -> Result<Command> {
         let mut command = exec::cargo();
-        // The `quick` profile reuses most artifacts from the page build.
-        command.args(["test", "--profile", "quick", "--target", WASM_TARGET]);
-        command.args(page::WITH_TESTS);
-        command.args(["--test", "wasm", "--"]);
-        command.args(without.iter().flat_map(|module| ["--skip", module]));
-        command.args(&options.rest);
-        let runner = self.tools.program("wasm-bindgen-test-runner")?;
-        command.env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER", runner);
-        if group.browser().is_some() {
-            command.env("WASM_BINDGEN_USE_DEDICATED_WORKER", "1");
-        }
-        command.env("WASM_BINDGEN_TEST_TIMEOUT", BROWSER_SECONDS_MAX);
-        command.env("WASM_BINDGEN_TEST_DRIVER_TIMEOUT", DRIVER_SECONDS_MAX);
-        let capabilities = exec::root().join("tests/webdriver.json");
-        command.env("WASM_BINDGEN_TEST_WEBDRIVER_JSON", capabilities);
-        self.choose_browser(group, &mut command);
-        stage(&group.name(), &mut command, steps)
+        // With this profile and `programs`, Cargo reuses the crates that were built for the page.
+        command.args(["test", "--profile", "quick", "--package", "programs"]);
+        command.args(["--target", WASM_TARGET, "--no-fail-fast"]);
+        command.args(selection.split(' ')).arg("--");
+        wasm_runner::configure(&mut command, &self.tools, self.browser(group)?)?;
+        Ok(command)
     }
 
-    /// Runs the end-to-end suite. Failed tests are retried once on their own, because a busy
-    /// machine can cause browser timeouts.
-    fn end_to_end(&self, group: Group, options: &Test, steps: &mut Steps) -> Result<Outcome> {
+    /// Runs the end-to-end suite.
+    fn run_e2e_tests(&self, group: Group, options: &Test, steps: &mut Steps) -> Result<Outcome> {
         let site = self.site.as_ref().context("the page was not built")?;
         let page = match group {
             Group::E2eFirefox => page::dist(),
             _ => site.page.clone(),
         };
         let cli = engine_tools::build(steps)?;
-        let command = || -> Result<Command> {
-            let mut command = e2e("e2e")?;
-            command.env("E2E_DIST", &page).env("E2E_TOOLS", &cli);
-            command.env("E2E_TRUNK_PATH", &site.trunk_path);
-            command.envs(site.folders.iter().cloned());
-            self.choose_browser(group, &mut command);
-            go_tests::choose(self.go.as_deref(), &mut command)?;
-            // `--show-output` puts each test's duration in the log.
-            command
-                .args(["--", "--show-output"])
-                .args(options.arguments());
-            Ok(command)
-        };
-        let mut first = command()?;
+        let mut command = e2e_command("e2e")?;
+        command.env("E2E_DIST", &page).env("E2E_TOOLS", &cli);
+        command.env("E2E_TRUNK_PATH", &site.trunk_path);
+        command.envs(site.asset_paths.iter().cloned());
+        self.browser(group)?.configure(&mut command);
+        go_tests::add_to_path(self.go.as_deref(), &mut command)?;
+        // `--show-output` puts each test's duration in the log.
+        command.args(["--", "--show-output"]);
+        command.args(options.arguments());
         if group == Group::E2eFirefox && options.rest.is_empty() {
-            first.args(ONLY_IN_CHROMIUM.iter().flat_map(|name| ["--skip", name]));
+            command.args(CHROMIUM_ONLY_TESTS.iter().flat_map(|name| ["--skip", name]));
         }
-        let mut outcome = stage(&group.name(), &mut first, steps)?;
-        let failed = &outcome.results.failed;
-        if (1..=MAX_RETRIES).contains(&failed.len()) {
-            let names: Vec<&String> = failed.iter().map(|failed| &failed.name).collect();
-            let mut second = command()?;
-            second.arg("--exact").args(&names);
-            let again = stage(&format!("{}-again", group.name()), &mut second, steps)?;
-            println!("ran twice: {names:?}");
-            outcome.results.passed += again.results.passed;
-            outcome.results.failed = again.results.failed;
-            outcome.error = again.error;
-        }
-        Ok(outcome)
+        run_stage(&group.name(), &mut command, steps)
     }
 }
 
@@ -445,15 +434,15 @@ impl Test {
 
 /// The base command for all native tests, including the end-to-end suites. Cargo unifies features
 /// across the selected packages, so a different selection could rebuild the engine.
-fn workspace_test() -> Command {
+fn workspace_test_command() -> Command {
     let mut command = exec::cargo();
     command.args(["test", "--workspace"]);
     command
 }
 
 /// Returns the command for an end-to-end suite.
-pub(crate) fn e2e(suite: &str) -> Result<Command> {
-    let mut command = workspace_test();
+pub(crate) fn e2e_command(suite: &str) -> Result<Command> {
+    let mut command = workspace_test_command();
     command.args(["--test", suite]);
     command
         // Start all tests at once. The suite does its own scheduling.
@@ -464,20 +453,20 @@ pub(crate) fn e2e(suite: &str) -> Result<Command> {
 }
 
 /// Runs a test command and parses its results, even if it fails.
-fn stage(name: &str, command: &mut Command, steps: &mut Steps) -> Result<Outcome> {
+fn run_stage(name: &str, command: &mut Command, steps: &mut Steps) -> Result<Outcome> {
     let log = exec::report_dir("logs")?.join(format!("{name}.log"));
     // Without this, the end of the log would be a stack trace instead of the message.
     command.env("RUST_BACKTRACE", "0");
-    let ran = steps.run(name, |progress| exec::logged(command, &log, progress));
+    let result = steps.run(name, |progress| exec::run_logged(command, &log, progress));
     let text = std::fs::read(&log).with_context(|| format!("cannot read {}", log.display()))?;
     Ok(Outcome {
-        results: Results::of(&String::from_utf8_lossy(&text)),
-        error: ran.err(),
+        results: Results::parse(&String::from_utf8_lossy(&text)),
+        error: result.err(),
     })
 }
 
 /// Prints the failed tests and a summary table. A group in which no test ran counts as failed.
-fn conclude(
+fn print_summary(
     options: &Test,
     outcomes: Vec<(Group, Result<Outcome>)>,
     steps: &mut Steps,

@@ -136,16 +136,16 @@ pub(crate) const WORKFLOW_PARSER: Tool = Tool {
 /// Installed tools, as directories to prepend to `PATH`.
 #[derive(Debug, Default)]
 pub(crate) struct InstalledTools {
-    folders: Vec<PathBuf>,
+    dirs: Vec<PathBuf>,
 }
 
 /// Installs the WebAssembly target and `tools` if they are missing. Runs as one step.
 pub(crate) fn prepare(tools: &[Tool], steps: &mut Steps) -> Result<InstalledTools> {
     steps.run("tools", |progress| {
         add_wasm_target()?;
-        let folders = tools.iter().map(|tool| tool.ensure(progress));
+        let dirs = tools.iter().map(|tool| tool.ensure_installed(progress));
         Ok(InstalledTools {
-            folders: folders.collect::<Result<_>>()?,
+            dirs: dirs.collect::<Result<_>>()?,
         })
     })
 }
@@ -167,46 +167,47 @@ fn release_url(pattern: &str, version: &str) -> Option<String> {
 }
 
 pub(crate) fn has_micromamba() -> bool {
-    exec::find(MICROMAMBA).is_some()
+    exec::find_program(MICROMAMBA).is_some()
 }
 
 /// Returns the tool cache directory.
 pub(crate) fn cache_dir() -> Result<PathBuf> {
-    let set = |name: &str| std::env::var_os(name).filter(|value| !value.is_empty());
-    let base = set("XDG_CACHE_HOME")
+    let non_empty_var = |name: &str| std::env::var_os(name).filter(|value| !value.is_empty());
+    let base = non_empty_var("XDG_CACHE_HOME")
         .map(PathBuf::from)
-        .or_else(|| set("HOME").map(|home| PathBuf::from(home).join(".cache")))
-        .or_else(|| set("LOCALAPPDATA").map(PathBuf::from));
+        .or_else(|| non_empty_var("HOME").map(|home| PathBuf::from(home).join(".cache")))
+        .or_else(|| non_empty_var("LOCALAPPDATA").map(PathBuf::from));
     let base = base.context("neither HOME nor XDG_CACHE_HOME is set")?;
     Ok(base.join("raft-playground/tools"))
 }
 
 impl Tool {
     /// Installs the tool if it is missing and returns the directory that contains its program.
-    pub(crate) fn ensure(&self, progress: &Progress) -> Result<PathBuf> {
-        if let Some(program) = exec::find(self.program)
-            && self.is_at(&program)
-            && let Some(folder) = program.parent()
+    pub(crate) fn ensure_installed(&self, progress: &Progress) -> Result<PathBuf> {
+        if let Some(program) = exec::find_program(self.program)
+            && self.has_pinned_version(&program)
+            && let Some(dir) = program.parent()
         {
-            return Ok(folder.to_path_buf());
+            return Ok(dir.to_path_buf());
         }
-        let all = cache_dir()?;
-        let own = all.join(format!("{}-{}", self.file_name(), self.version));
-        let programs = own.join(match self.source {
+        let cache = cache_dir()?;
+        let install_dir = cache.join(format!("{}-{}", self.file_name(), self.version));
+        let bin_dir = install_dir.join(match self.source {
             Source::Cargo(_) | Source::Release(_) | Source::Conda => "bin",
-            Source::Npm(folder) | Source::Pip(folder) => folder,
+            Source::Npm(dir) | Source::Pip(dir) => dir,
         });
-        if programs.join(self.program).exists() {
-            return Ok(programs);
+        if bin_dir.join(self.program).exists() {
+            return Ok(bin_dir);
         }
-        std::fs::create_dir_all(&all).with_context(|| format!("cannot make {}", all.display()))?;
+        std::fs::create_dir_all(&cache)
+            .with_context(|| format!("cannot create {}", cache.display()))?;
         // Another clone may be installing tools concurrently.
-        let lock = File::create(all.join(".lock")).context("cannot write to the tools")?;
-        lock.lock().context("cannot lock the tools")?;
-        if !programs.join(self.program).exists() {
-            self.install(&own, progress)?;
+        let lock = File::create(cache.join(".lock")).context("cannot create the lock file")?;
+        lock.lock().context("cannot lock the tool cache")?;
+        if !bin_dir.join(self.program).exists() {
+            self.install(&install_dir, progress)?;
         }
-        Ok(programs)
+        Ok(bin_dir)
     }
 
     /// The name without its npm scope.
@@ -214,26 +215,26 @@ impl Tool {
         self.name.rsplit('/').next().unwrap_or(self.name)
     }
 
-    fn install(&self, folder: &Path, progress: &Progress) -> Result<()> {
+    fn install(&self, dir: &Path, progress: &Progress) -> Result<()> {
         let Self { name, version, .. } = self;
         progress.detail(&format!("installing {name} {version}"));
-        let partial = folder.with_extension("partial");
-        for stale in [&partial, folder] {
-            exec::remove(stale)?;
+        let partial = dir.with_extension("partial");
+        for stale in [&partial, dir] {
+            exec::remove_dir(stale)?;
         }
         let log = exec::report_dir("logs")?.join(format!("install-{}.log", self.file_name()));
-        let run = |mut command: Command| exec::logged(&mut command, &log, progress);
+        let run = |mut command: Command| exec::run_logged(&mut command, &log, progress);
         let installed = match self.source {
             Source::Cargo(release) => {
                 let downloaded = release.and_then(|url| self.download(url, &partial).ok());
                 let is_prebuilt = downloaded.is_some() || {
-                    exec::remove(&partial)?;
+                    exec::remove_dir(&partial)?;
                     has_micromamba() && run(self.conda_install(&partial)).is_ok()
                 };
                 match is_prebuilt {
                     true => Ok(()),
                     false => {
-                        exec::remove(&partial).and_then(|()| run(self.cargo_install(&partial)))
+                        exec::remove_dir(&partial).and_then(|()| run(self.cargo_install(&partial)))
                     }
                 }
             }
@@ -243,16 +244,16 @@ impl Tool {
             Source::Pip(_) => run(self.pip_install(&partial)?),
         };
         installed.with_context(|| format!("cannot install {name} {version}"))?;
-        std::fs::rename(&partial, folder)
-            .with_context(|| format!("cannot move {name} to {}", folder.display()))
+        std::fs::rename(&partial, dir)
+            .with_context(|| format!("cannot move {name} to {}", dir.display()))
     }
 
-    /// Downloads an official release into `folder/bin`. Fails within seconds if the host is
+    /// Downloads an official release into `dir/bin`. Fails within seconds if the host is
     /// unreachable. Also fails if the program does not run on this machine.
-    fn download(&self, pattern: &str, folder: &Path) -> Result<()> {
+    fn download(&self, pattern: &str, dir: &Path) -> Result<()> {
         let url =
             release_url(pattern, self.version).context("there is no release for this system")?;
-        let (archive, programs) = (folder.join("release.tar.gz"), folder.join("bin"));
+        let (archive, bin_dir) = (dir.join("release.tar.gz"), dir.join("bin"));
         let mut curl = exec::command("curl");
         curl.args([
             "--fail",
@@ -276,7 +277,7 @@ impl Tool {
             .arg("-xzf")
             .arg(&archive)
             .arg("-C")
-            .arg(folder)
+            .arg(dir)
             .output()?
             .status;
         ensure!(status.success(), "cannot unpack {url}");
@@ -286,29 +287,30 @@ impl Tool {
             .next()
             .unwrap_or_default()
             .trim_end_matches(".tar.gz");
-        if std::fs::rename(folder.join(inner), &programs).is_err() {
-            std::fs::create_dir(&programs)?;
-            std::fs::rename(folder.join(self.program), programs.join(self.program))?;
+        if std::fs::rename(dir.join(inner), &bin_dir).is_err() {
+            std::fs::create_dir(&bin_dir)?;
+            std::fs::rename(dir.join(self.program), bin_dir.join(self.program))?;
         }
         ensure!(
-            self.is_at(&programs.join(self.program)),
-            "{url} does not run here"
+            self.has_pinned_version(&bin_dir.join(self.program)),
+            "the program from {url} does not run or has the wrong version"
         );
         Ok(std::fs::remove_file(archive)?)
     }
 
     /// Whether `program` runs and has the pinned version.
-    fn is_at(&self, program: &Path) -> bool {
-        exec::output(program, &["--version"]).is_some_and(|text| names_version(&text, self.version))
+    fn has_pinned_version(&self, program: &Path) -> bool {
+        exec::output(program, &["--version"])
+            .is_some_and(|text| contains_version(&text, self.version))
     }
 
     /// Builds without default features, which add downloads, update checks and servers that we do
     /// not need.
-    fn cargo_install(&self, folder: &Path) -> Command {
+    fn cargo_install(&self, dir: &Path) -> Command {
         let mut command = exec::cargo();
         command.args(["install", self.name, "--version", self.version, "--locked"]);
         command.args(["--force", "--no-default-features", "--root"]);
-        command.arg(folder);
+        command.arg(dir);
         // The tool cache is shared, so ignore this clone's target directory and flags.
         for name in ["CARGO_TARGET_DIR", "CARGO_BUILD_TARGET", "RUSTFLAGS"] {
             command.env_remove(name);
@@ -321,25 +323,25 @@ impl Tool {
         command
     }
 
-    fn conda_install(&self, folder: &Path) -> Command {
+    fn conda_install(&self, dir: &Path) -> Command {
         let mut command = exec::command(MICROMAMBA);
         command.args(["create", "--yes", "--quiet", "--override-channels"]);
         command.args(["--channel", "conda-forge", "--prefix"]);
-        command.arg(folder);
+        command.arg(dir);
         command.arg(format!("{}=={}", self.name, self.version));
         command
     }
 
-    fn npm_install(&self, folder: &Path) -> Result<Command> {
+    fn npm_install(&self, dir: &Path) -> Result<Command> {
         let mut command = npm(self.name)?;
         command.args(["install", "--no-audit", "--no-fund", "--no-save"]);
-        command.args(["--ignore-scripts", "--prefix"]).arg(folder);
+        command.args(["--ignore-scripts", "--prefix"]).arg(dir);
         command.arg(format!("{}@{}", self.name, self.version));
         Ok(command)
     }
 
-    fn pip_install(&self, folder: &Path) -> Result<Command> {
-        let python = exec::find("python3").or_else(|| exec::find("python"));
+    fn pip_install(&self, dir: &Path) -> Result<Command> {
+        let python = exec::find_program("python3").or_else(|| exec::find_program("python"));
         let python = python.with_context(|| {
             format!(
                 "Python with pip is needed for {} and is not on PATH: install it \
@@ -356,7 +358,7 @@ impl Tool {
             "--only-binary",
             ":all:",
         ]);
-        command.arg("--target").arg(folder);
+        command.arg("--target").arg(dir);
         command.arg(format!("{}=={}", self.name, self.version));
         Ok(command)
     }
@@ -364,7 +366,7 @@ impl Tool {
 
 /// Creates an npm command. `purpose` appears in the error message if npm is missing.
 pub(crate) fn npm(purpose: &str) -> Result<Command> {
-    let npm = exec::find("npm").ok_or_else(|| {
+    let npm = exec::find_program("npm").ok_or_else(|| {
         anyhow!(
             "Node with npm is needed for {purpose} and is not on PATH: install Node 20 or later \
              (https://nodejs.org, or `sudo apt-get install nodejs npm`) and run this again"
@@ -374,7 +376,7 @@ pub(crate) fn npm(purpose: &str) -> Result<Command> {
 }
 
 /// Whether the output of `--version` contains exactly this version as a word.
-fn names_version(text: &str, version: &str) -> bool {
+fn contains_version(text: &str, version: &str) -> bool {
     let first = text.lines().next().unwrap_or_default();
     first.split_whitespace().any(|word| word == version)
 }
@@ -382,15 +384,15 @@ fn names_version(text: &str, version: &str) -> bool {
 /// Installs the WebAssembly target if it is missing, as in a fresh Rust installation.
 pub(crate) fn add_wasm_target() -> Result<()> {
     let sysroot = exec::output("rustc", &["--print", "sysroot"])
-        .context("`rustc` does not run: install Rust from https://rustup.rs and try again")?;
+        .context("cannot run `rustc`: install Rust from https://rustup.rs and try again")?;
     let library = Path::new(&sysroot).join("lib/rustlib").join(WASM_TARGET);
     if library.exists() {
         return Ok(());
     }
-    let Some(rustup) = exec::find("rustup") else {
+    let Some(rustup) = exec::find_program("rustup") else {
         bail!(
             "the target {WASM_TARGET} is missing and there is no rustup to add it: install Rust \
-             from https://rustup.rs, or your system's package of that target"
+             from https://rustup.rs, or your system's package for that target"
         );
     };
     let mut command = exec::command(rustup);
@@ -406,7 +408,7 @@ impl InstalledTools {
         self.with_bindgen_program("wasm-bindgen", &selection, steps)
     }
 
-    /// Likewise adds `wasm-bindgen-test-runner`, which shares build artifacts with the native
+    /// Adds `wasm-bindgen-test-runner`, which shares build artifacts with the native
     /// tests.
     pub(crate) fn with_test_runner(self, steps: &mut Steps) -> Result<Self> {
         let selection = ["--workspace", "--bin", "wasm-bindgen"];
@@ -420,19 +422,25 @@ impl InstalledTools {
         steps: &mut Steps,
     ) -> Result<Self> {
         let log = exec::report_dir("logs")?.join(format!("{name}.log"));
-        self.folders.push(steps.run(name, |progress| {
-            let has_program = |folder: &PathBuf| {
-                folder.join(name).exists() && WASM_BINDGEN.is_at(&folder.join(WASM_BINDGEN.program))
+        self.dirs.push(steps.run(name, |progress| {
+            let has_program = |dir: &PathBuf| {
+                dir.join(name).exists()
+                    && WASM_BINDGEN.has_pinned_version(&dir.join(WASM_BINDGEN.program))
             };
             let compiled = exec::target_dir().join("debug");
             let found = Some(compiled.clone()).filter(has_program);
-            let found = found.or_else(|| WASM_BINDGEN.ensure(progress).ok().filter(has_program));
-            if let Some(folder) = found {
-                return Ok(folder);
+            let found = found.or_else(|| {
+                WASM_BINDGEN
+                    .ensure_installed(progress)
+                    .ok()
+                    .filter(has_program)
+            });
+            if let Some(dir) = found {
+                return Ok(dir);
             }
             let mut cargo = exec::cargo();
             cargo.arg("build").args(selection).args(["--bin", name]);
-            exec::logged(&mut cargo, &log, progress)?;
+            exec::run_logged(&mut cargo, &log, progress)?;
             Ok(compiled)
         })?);
         Ok(self)
@@ -441,16 +449,16 @@ impl InstalledTools {
     /// Returns `PATH` with the tool directories prepended.
     pub(crate) fn path(&self) -> Result<OsString> {
         let path = std::env::var_os("PATH").unwrap_or_default();
-        let folders = self.folders.iter().cloned();
-        std::env::join_paths(folders.chain(std::env::split_paths(&path)))
-            .context("a folder of the tools has a colon in its name")
+        let dirs = self.dirs.iter().cloned();
+        std::env::join_paths(dirs.chain(std::env::split_paths(&path)))
+            .context("cannot add the tool directories to PATH")
     }
 
     /// Returns the full path of an installed program.
     pub(crate) fn program(&self, name: &str) -> Result<PathBuf> {
-        let mut paths = self.folders.iter().map(|folder| folder.join(name));
+        let mut paths = self.dirs.iter().map(|dir| dir.join(name));
         let found = paths.find(|path| path.exists());
-        found.with_context(|| format!("{name} is in none of the tools' folders"))
+        found.with_context(|| format!("{name} was not found in any tool directory"))
     }
 }
 
@@ -460,10 +468,13 @@ mod tests {
 
     #[test]
     fn version_matches_whole_word_in_first_line() {
-        assert!(names_version("trunk 0.21.14", "0.21.14"));
-        assert!(names_version("wasm-opt version 132 (version_132)", "132"));
-        assert!(!names_version("trunk 0.21.140", "0.21.14"));
-        assert!(!names_version("trunk\n0.21.14", "0.21.14"));
+        assert!(contains_version("trunk 0.21.14", "0.21.14"));
+        assert!(contains_version(
+            "wasm-opt version 132 (version_132)",
+            "132"
+        ));
+        assert!(!contains_version("trunk 0.21.140", "0.21.14"));
+        assert!(!contains_version("trunk\n0.21.14", "0.21.14"));
     }
 
     #[test]
@@ -483,31 +494,31 @@ mod tests {
     fn download_handles_layouts_and_checks_version() {
         use std::os::unix::fs::PermissionsExt;
 
-        let folder = exec::report_dir("tool-tests").expect("a folder");
-        exec::remove(&folder).expect("an empty folder");
+        let dir = exec::report_dir("tool-tests").expect("failed to create directory");
+        exec::remove_dir(&dir).expect("failed to remove directory");
         for (name, program, version, is_valid) in [
             ("flat", "trunk", TRUNK.version, true),
             ("nested", "nested/trunk", TRUNK.version, true),
             ("old", "trunk", "0.1.0", false),
         ] {
-            let source = folder.join(name);
+            let source = dir.join(name);
             let mut files = crate::files::Files::default();
             files.add(program, format!("#!/bin/sh\necho trunk {version}\n").into());
-            files.write(&source).expect("a script");
+            files.write(&source).expect("failed to write script");
             let executable = std::fs::Permissions::from_mode(0o755);
-            std::fs::set_permissions(source.join(program), executable).expect("permissions");
-            let archive = folder.join(format!("{name}.tar.gz"));
+            std::fs::set_permissions(source.join(program), executable).expect("chmod failed");
+            let archive = dir.join(format!("{name}.tar.gz"));
             let mut tar = exec::command("tar");
             tar.arg("-czf")
                 .arg(&archive)
                 .arg("-C")
                 .arg(&source)
                 .arg(program);
-            assert!(tar.status().expect("tar").success());
+            assert!(tar.status().expect("failed to run tar").success());
             let url = format!("file://{}", archive.display());
             let result = TRUNK.download(&url, &source.join("installed"));
             assert_eq!(result.is_ok(), is_valid, "{name}: {result:?}");
         }
-        assert!(TRUNK.download("file:///missing.tar.gz", &folder).is_err());
+        assert!(TRUNK.download("file:///missing.tar.gz", &dir).is_err());
     }
 }

@@ -3,13 +3,13 @@
 import { readFileSync, readSync, writeSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 
-const [folder, name, role = "runner"] = process.argv.slice(1);
+const [dir, name, role = "runner"] = process.argv.slice(1);
 
 function write(bytes) {
   for (let at = 0; at < bytes.length; ) at += writeSync(1, bytes, at);
 }
 
-/** The next `length` bytes; null if the other side is gone. */
+/** Reads `length` bytes, or returns null at end of input. */
 function read(length) {
   const bytes = new Uint8Array(length);
   for (let at = 0; at < length; ) {
@@ -20,7 +20,7 @@ function read(length) {
   return bytes;
 }
 
-/** The next message; null if the other side is gone. */
+/** Reads the next message, or returns null at end of input. */
 function receive() {
   const head = read(4);
   return head && read(new Uint32Array(head.buffer)[0]);
@@ -32,8 +32,8 @@ globalThis.postMessage = (buffer) => {
   write(new Uint8Array(buffer));
 };
 
-const script = await import(pathToFileURL(`${folder}/lab-worker.js`));
-script.initSync({ module: readFileSync(`${folder}/lab-worker_bg.wasm`) });
+const script = await import(pathToFileURL(`${dir}/lab-worker.js`));
+script.initSync({ module: readFileSync(`${dir}/lab-worker_bg.wasm`) });
 let module;
 try {
   module = new WebAssembly.Module(receive());

@@ -18,8 +18,8 @@ pub(super) fn to_json(totals: &Totals, options: &Soak) -> Result<Value> {
     value["rule"] = json!(options.rule);
     value["virtual_seconds"] = json!(totals.virtual_us / 1_000_000);
     value["violations"] = json!(totals.failures.len());
-    for (nth, failure) in totals.failures.iter().enumerate() {
-        value["failures"][nth]["command"] = json!(failure.command(options.rule));
+    for (index, failure) in totals.failures.iter().enumerate() {
+        value["failures"][index]["command"] = json!(failure.command(options.rule));
     }
     Ok(value)
 }

@@ -39,7 +39,8 @@ const ROWS: [(&str, &str, &str, &str); 6] = [
 #[derive(Clone, Debug, Deserialize)]
 struct Sample {
     /// `ours`, or the name of the reference.
-    who: String,
+    #[serde(rename = "who")]
+    core: String,
     operations: u64,
     seconds: f64,
     allocations: Option<u64>,
@@ -52,10 +53,10 @@ pub(super) fn run(options: &Bench, steps: &mut Steps) -> Result<Vec<Figure>> {
     let tools = tools::prepare(&[], steps)?.with_wasm_bindgen(steps)?;
     system_packages::prepare(&[PROTOC], steps)?;
     let mut figures = Vec::new();
-    for place in PLATFORMS {
-        let measure = |count: &[&str], rounds: u32, steps: &mut Steps| {
-            let program = Program::build(place, count, &tools, steps)?;
-            steps.run(place.name(), |progress| {
+    for platform in PLATFORMS {
+        let measure = |cargo_args: &[&str], rounds: u32, steps: &mut Steps| {
+            let program = Program::build(platform, cargo_args, &tools, steps)?;
+            steps.run(platform.name(), |progress| {
                 let samples = ROWS.iter().map(|(name, case, reference, _)| {
                     progress.detail(name);
                     program.samples::<Sample>(&[case, reference, &rounds.to_string()])
@@ -67,12 +68,12 @@ pub(super) fn run(options: &Bench, steps: &mut Steps) -> Result<Vec<Figure>> {
         // Allocation counts are deterministic, so one round is enough.
         let counted = measure(&["--features=count"], 1, steps)?;
         for (((name, .., operation), timed), counted) in ROWS.iter().zip(&timed).zip(&counted) {
-            let name = format!("{name}.{}", place.name());
-            let both = [
-                speed(&name, operation, timed),
-                allocations(&name, operation, counted),
+            let name = format!("{name}.{}", platform.name());
+            let comparisons = [
+                compare_speed(&name, operation, timed),
+                compare_allocations(&name, operation, counted),
             ];
-            for figure in both {
+            for figure in comparisons {
                 figures.push(figure.with_context(|| format!("{name} cannot be compared"))?);
             }
         }
@@ -80,14 +81,15 @@ pub(super) fn run(options: &Bench, steps: &mut Steps) -> Result<Vec<Figure>> {
     Ok(figures)
 }
 
-fn speed(name: &str, operation: &str, samples: &[Sample]) -> Result<Figure> {
-    check(samples)?;
+fn compare_speed(name: &str, operation: &str, samples: &[Sample]) -> Result<Figure> {
+    ensure_same_work(samples)?;
     let speed = |ours: bool| {
-        let speeds = of(samples, ours).map(|sample| sample.operations as f64 / sample.seconds);
+        let speeds =
+            filter_by_core(samples, ours).map(|sample| sample.operations as f64 / sample.seconds);
         median(speeds.collect())
     };
     let seconds = |round: &[Sample], ours: bool| -> f64 {
-        let seconds = of(round, ours).map(|sample| sample.seconds);
+        let seconds = filter_by_core(round, ours).map(|sample| sample.seconds);
         seconds.sum()
     };
     let rounds = samples.chunks(4);
@@ -101,10 +103,10 @@ fn speed(name: &str, operation: &str, samples: &[Sample]) -> Result<Figure> {
     })
 }
 
-fn allocations(name: &str, operation: &str, samples: &[Sample]) -> Result<Figure> {
-    check(samples)?;
+fn compare_allocations(name: &str, operation: &str, samples: &[Sample]) -> Result<Figure> {
+    ensure_same_work(samples)?;
     let allocations = |ours: bool| {
-        let sample = of(samples, ours).next();
+        let sample = filter_by_core(samples, ours).next();
         let counted = sample.and_then(|sample| Some((sample.allocations?, sample.operations)));
         let (allocations, operations) = counted.context("no allocations were counted")?;
         anyhow::Ok(allocations as f64 / operations as f64)
@@ -120,13 +122,13 @@ fn allocations(name: &str, operation: &str, samples: &[Sample]) -> Result<Figure
     })
 }
 
-fn of(samples: &[Sample], ours: bool) -> impl Iterator<Item = &Sample> {
-    let is_wanted = move |sample: &&Sample| (sample.who == "ours") == ours;
+fn filter_by_core(samples: &[Sample], ours: bool) -> impl Iterator<Item = &Sample> {
+    let is_wanted = move |sample: &&Sample| (sample.core == "ours") == ours;
     samples.iter().filter(is_wanted)
 }
 
 /// Checks that both cores did the same work and applied the same entries.
-fn check(samples: &[Sample]) -> Result<()> {
+fn ensure_same_work(samples: &[Sample]) -> Result<()> {
     let first = samples.first().context("there are no samples")?;
     for sample in samples {
         ensure!(
@@ -135,7 +137,7 @@ fn check(samples: &[Sample]) -> Result<()> {
         );
         ensure!(
             sample.operations == first.operations && sample.seconds > 0.0,
-            "not the same work: {first:?}, {sample:?}"
+            "invalid operation count or duration: {first:?}, {sample:?}"
         );
     }
     Ok(())
@@ -146,12 +148,12 @@ mod tests {
     use super::*;
 
     /// Builds one round for each pair of times `(ours, reference)`.
-    fn rounds(times: &[(f64, f64)]) -> Vec<Sample> {
-        let sample = |who: &str, seconds| Sample {
-            who: who.to_owned(),
+    fn make_rounds(times: &[(f64, f64)]) -> Vec<Sample> {
+        let sample = |core: &str, seconds| Sample {
+            core: core.to_owned(),
             operations: 1_000,
             seconds,
-            allocations: Some(if who == "ours" { 2_000 } else { 9_000 }),
+            allocations: Some(if core == "ours" { 2_000 } else { 9_000 }),
             applied: 1_125,
             hash: "00ff".to_owned(),
         };
@@ -168,18 +170,19 @@ mod tests {
 
     #[test]
     fn ratio_is_median_of_round_ratios() {
-        let samples = rounds(&[(1.0, 3.0), (1.0, 30.0), (2.0, 8.0), (1.0, 1.0), (1.0, 5.0)]);
-        let figure = speed("a", "proposal", &samples).expect("all is there");
+        let samples = make_rounds(&[(1.0, 3.0), (1.0, 30.0), (2.0, 8.0), (1.0, 1.0), (1.0, 5.0)]);
+        let figure = compare_speed("a", "proposal", &samples).expect("samples should be valid");
         assert_eq!((figure.value, figure.reference), (1_000.0, Some(200.0)));
         assert_eq!(figure.ratio, Some(4.0));
-        let figure = allocations("a", "proposal", &samples).expect("all is there");
+        let figure =
+            compare_allocations("a", "proposal", &samples).expect("samples should be valid");
         assert_eq!((figure.value, figure.ratio), (2.0, Some(4.5)));
     }
 
     #[test]
     fn rejects_samples_with_different_hashes() {
-        let mut samples = rounds(&[(1.0, 3.0)]);
+        let mut samples = make_rounds(&[(1.0, 3.0)]);
         samples[2].hash = "00fe".to_owned();
-        assert!(speed("a", "proposal", &samples).is_err());
+        assert!(compare_speed("a", "proposal", &samples).is_err());
     }
 }

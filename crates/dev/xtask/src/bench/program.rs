@@ -37,26 +37,30 @@ impl Platform {
 /// A compiled benchmark program.
 #[derive(Debug)]
 pub(super) struct Program {
-    place: Platform,
+    platform: Platform,
     path: PathBuf,
 }
 
 impl Program {
-    /// Builds the benchmark. `more` holds extra arguments for Cargo.
+    /// Builds the benchmark. `cargo_args` are passed to Cargo.
     pub(super) fn build(
-        place: Platform,
-        more: &[&str],
+        platform: Platform,
+        cargo_args: &[&str],
         tools: &InstalledTools,
         steps: &mut Steps,
     ) -> Result<Self> {
-        let step = format!("build {PACKAGE}, {}{}", place.name(), more.concat());
+        let step = format!(
+            "build {PACKAGE}, {}{}",
+            platform.name(),
+            cargo_args.concat()
+        );
         let path = steps.run(&step, |progress| {
             let (target, log) = (
                 exec::target_dir(),
                 exec::report_dir("logs")?.join("bench.log"),
             );
             let mut cargo = exec::cargo();
-            match place {
+            match platform {
                 Platform::Native => cargo.args(["build", "--bins"]),
                 // Only Node needs the library to be built as a `cdylib`.
                 Platform::Wasm => cargo.args([
@@ -68,54 +72,57 @@ impl Program {
                     WASM_TARGET,
                 ]),
             };
-            cargo.args(more).args(["--release", "--manifest-path"]);
+            cargo
+                .args(cargo_args)
+                .args(["--release", "--manifest-path"]);
             cargo.arg(format!("tests/{PACKAGE}/Cargo.toml"));
             cargo.env("CARGO_TARGET_DIR", &target);
-            exec::logged(&mut cargo, &log, progress)?;
-            if place == Platform::Native {
+            exec::run_logged(&mut cargo, &log, progress)?;
+            if platform == Platform::Native {
                 return Ok(target.join("release").join(PACKAGE));
             }
             let module = PACKAGE.replace('-', "_");
-            let folder = target.join("bench-programs").join(step.replace(' ', "-"));
+            let dir = target.join("bench-programs").join(step.replace(' ', "-"));
             let mut bindgen = exec::command(tools.program("wasm-bindgen")?);
             bindgen.args(["--target", "nodejs", "--no-typescript", "--out-dir"]);
-            bindgen.arg(&folder);
+            bindgen.arg(&dir);
             bindgen.arg(
                 target
                     .join(WASM_TARGET)
                     .join(format!("release/{module}.wasm")),
             );
-            exec::logged(&mut bindgen, &log, progress)?;
-            Ok(folder.join(format!("{module}.js")))
+            exec::run_logged(&mut bindgen, &log, progress)?;
+            Ok(dir.join(format!("{module}.js")))
         })?;
-        Ok(Self { place, path })
+        Ok(Self { platform, path })
     }
 
     /// Runs a case and reads its samples.
     pub(super) fn samples<T: DeserializeOwned>(&self, arguments: &[&str]) -> Result<Vec<T>> {
-        let mut command = match self.place {
+        let mut command = match self.platform {
             Platform::Native => exec::command(&self.path),
             Platform::Wasm => {
-                let node = exec::find("node").context("Node is not on PATH: install Node 20")?;
+                let node =
+                    exec::find_program("node").context("Node is not on PATH: install Node 20")?;
                 let mut command = exec::command(node);
                 command.args(["-e", NODE_SCRIPT]).arg(&self.path);
                 command
             }
         };
-        let words = exec::shown(command.args(arguments));
+        let command_line = exec::format_command(command.args(arguments));
         let output = command.stderr(Stdio::inherit()).output();
-        let output = output.with_context(|| format!("cannot start `{words}`"))?;
+        let output = output.with_context(|| format!("cannot start `{command_line}`"))?;
         if !output.status.success() {
-            bail!("`{words}` failed ({})", output.status);
+            bail!("`{command_line}` failed ({})", output.status);
         }
         serde_json::from_slice(&output.stdout)
-            .with_context(|| format!("`{words}` printed no samples"))
+            .with_context(|| format!("`{command_line}` printed no samples"))
     }
 }
 
 /// Returns the median, or an error if `values` is empty.
 pub(super) fn median(mut values: Vec<f64>) -> Result<f64> {
-    ensure!(!values.is_empty(), "nothing was measured");
+    ensure!(!values.is_empty(), "no samples were collected");
     values.sort_by(f64::total_cmp);
     let (low, high) = ((values.len() - 1) / 2, values.len() / 2);
     Ok(f64::midpoint(values[low], values[high]))

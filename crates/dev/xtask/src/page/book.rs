@@ -20,15 +20,15 @@ pub(super) fn build(dist: &Path, steps: &mut Steps) -> Result<()> {
         sources.add(name, bytes);
     }
     let staging = exec::report_dir("book-sources")?;
-    exec::remove(&staging)?;
+    exec::remove_dir(&staging)?;
     sources.write(&staging)?;
     let mut mdbook = exec::command(tools::prepare(&[MDBOOK], steps)?.program("mdbook")?);
     mdbook.arg("build").arg(staging);
-    steps.logged("docs", mdbook.arg("--dest-dir").arg(dist.join("docs")))?;
+    steps.run_command("docs", mdbook.arg("--dest-dir").arg(dist.join("docs")))?;
 
     // The page hides its link to the book unless it has this attribute.
     let mut page = Files::from_dir(dist)?;
-    let html = page.page()?.replacen("<html ", "<html data-docs ", 1);
+    let html = page.index_html()?.replacen("<html ", "<html data-docs ", 1);
     page.add("index.html", html.into_bytes());
     page.add_offline_manifest()?;
     page.write(dist)

@@ -5,27 +5,31 @@ use anyhow::{Context, Result};
 
 use crate::files::Files;
 
-const PAGE: &str = "index.html";
-const ATTRIBUTE: &str = "data-engine=\"";
+const INDEX_HTML: &str = "index.html";
+const ENGINE_ATTRIBUTE: &str = "data-engine=\"";
 
 impl Files {
     /// The `ENGINE_VERSION` of this page.
     pub(crate) fn engine(&self) -> Result<u32> {
-        let page = self.page()?;
-        let rest = page.split_once(ATTRIBUTE).map(|(_, rest)| rest);
+        let page = self.index_html()?;
+        let rest = page.split_once(ENGINE_ATTRIBUTE).map(|(_, rest)| rest);
         let engine = rest.and_then(|rest| rest.split('"').next()?.parse().ok());
-        engine.context("index.html names no engine: this is no page of `cargo xtask build`")
+        engine.context("index.html has no engine version: build it with `cargo xtask build`")
     }
 
     pub(super) fn set_engine(&mut self, engine: u32) -> Result<()> {
-        let [old, new] = [self.engine()?, engine].map(|engine| format!("{ATTRIBUTE}{engine}"));
-        self.add(PAGE, self.page()?.replacen(&old, &new, 1).into_bytes());
+        let [old, new] =
+            [self.engine()?, engine].map(|engine| format!("{ENGINE_ATTRIBUTE}{engine}"));
+        self.add(
+            INDEX_HTML,
+            self.index_html()?.replacen(&old, &new, 1).into_bytes(),
+        );
         Ok(())
     }
 
-    pub(super) fn page(&self) -> Result<&str> {
-        let page = self.get(PAGE).context("there is no index.html")?;
-        str::from_utf8(page).context("index.html is no text")
+    pub(super) fn index_html(&self) -> Result<&str> {
+        let page = self.get(INDEX_HTML).context("index.html is missing")?;
+        str::from_utf8(page).context("index.html is not valid UTF-8")
     }
 }
 
@@ -37,13 +41,17 @@ mod tests {
     #[test]
     fn page_engine_version_matches_golden_hashes() {
         let mut page = Files::default();
-        page.copy_file(&exec::root().join(PAGE)).expect("the page");
+        page.copy_file(&exec::root().join(INDEX_HTML))
+            .expect("failed to read index.html");
         let golden = exec::root().join("tests/golden/run-hashes.txt");
-        let golden = std::fs::read_to_string(golden).expect("the golden hashes");
+        let golden = std::fs::read_to_string(golden).expect("failed to read the golden hashes");
         assert_eq!(
             golden.lines().next(),
-            Some(&*format!("engine version {}", page.engine().expect("one"))),
-            "raise `data-engine` in index.html with ENGINE_VERSION"
+            Some(&*format!(
+                "engine version {}",
+                page.engine().expect("missing engine version")
+            )),
+            "update `data-engine` in index.html to match ENGINE_VERSION"
         );
     }
 }

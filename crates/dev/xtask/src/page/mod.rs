@@ -2,9 +2,9 @@
 
 mod book;
 mod engine;
+mod minify;
 mod offline;
 mod raftkit;
-mod shorten;
 
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -18,11 +18,11 @@ use crate::steps::Steps;
 use crate::tools::{self, BINARYEN, InstalledTools, TRUNK, WASM_TARGET};
 
 /// The file name suffix of a WebAssembly module. Its script has the suffix `.js` instead.
-const MODULE: &str = "_bg.wasm";
+const MODULE_SUFFIX: &str = "_bg.wasm";
 
 /// Selects the page's programs and the WebAssembly tests. The tests then reuse the crates that
 /// Trunk has compiled, because Cargo resolves the same features.
-pub(crate) const WITH_TESTS: [&str; 4] = ["--package", "programs", "--package", "tests"];
+pub(crate) const PROGRAMS_AND_TESTS: [&str; 4] = ["--package", "programs", "--package", "tests"];
 
 /// The Cargo profile of the page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -47,7 +47,7 @@ impl Trunk {
             Profile::Quick => &[TRUNK][..],
             Profile::Release => &[TRUNK, BINARYEN],
         };
-        let (compiled, tools) = steps.both(
+        let (compiled, tools) = steps.run_concurrently(
             |steps| compile(profile, steps),
             |steps| tools::prepare(needed, steps)?.with_wasm_bindgen(steps),
         )?;
@@ -74,18 +74,18 @@ impl Trunk {
         self.tools.path()
     }
 
-    /// Builds the page into `folder`.
-    pub(crate) fn build(&self, folder: &Path, steps: &mut Steps) -> Result<()> {
-        steps.logged("trunk", self.command("build")?.arg("--dist").arg(folder))
+    /// Builds the page into `dir`.
+    pub(crate) fn build(&self, dir: &Path, steps: &mut Steps) -> Result<()> {
+        steps.run_command("trunk", self.command("build")?.arg("--dist").arg(dir))
     }
 
     /// Builds a page with the next engine version, for the tests of releases.
     pub(crate) fn build_next_engine(&self, steps: &mut Steps) -> Result<Files> {
-        let folder = exec::report_dir("page/next-engine")?;
+        let dir = exec::report_dir("page/next-engine")?;
         let mut command = self.command("build")?;
         command.args(["--features", "next-engine", "--dist"]);
-        steps.logged("next-engine", command.arg(&folder))?;
-        let mut page = Files::from_dir(&folder)?;
+        steps.run_command("next-engine", command.arg(&dir))?;
+        let mut page = Files::from_dir(&dir)?;
         page.set_engine(page.engine()? + 1)?;
         page.add_offline_manifest()?;
         Ok(page)
@@ -95,14 +95,17 @@ impl Trunk {
     /// `target/page/hooks`. It is served only by the test server and is not part of the page.
     pub(crate) fn build_hooks(&self, steps: &mut Steps) -> Result<()> {
         let mut compile = cargo_build("quick");
-        steps.logged("hooks", compile.args(WITH_TESTS).args(["--bin", "hooks"]))?;
-        let folder = exec::report_dir("page/hooks")?;
+        steps.run_command(
+            "hooks",
+            compile.args(PROGRAMS_AND_TESTS).args(["--bin", "hooks"]),
+        )?;
+        let dir = exec::report_dir("page/hooks")?;
         let module = exec::target_dir()
             .join(WASM_TARGET)
             .join("quick/hooks.wasm");
-        let mut bind = exec::command(self.tools.program("wasm-bindgen")?);
-        bind.args(["--target", "web", "--no-typescript", "--out-dir"]);
-        steps.logged("bind-hooks", bind.arg(folder).arg(module))
+        let mut bindgen = exec::command(self.tools.program("wasm-bindgen")?);
+        bindgen.args(["--target", "web", "--no-typescript", "--out-dir"]);
+        steps.run_command("bind-hooks", bindgen.arg(dir).arg(module))
     }
 }
 
@@ -113,7 +116,7 @@ pub(crate) fn compile(profile: Profile, steps: &mut Steps) -> Result<()> {
         Profile::Release => "release",
     };
     let mut cargo = cargo_build(name);
-    steps.logged(
+    steps.run_command(
         &format!("compile-{name}"),
         cargo.args(["--package", "programs"]),
     )
@@ -138,21 +141,21 @@ pub(crate) fn build_release(steps: &mut Steps) -> Result<()> {
 
 /// Trunk's `post_build` hook. Post-processes the page in Trunk's staging directory.
 pub(crate) fn finish() -> Result<()> {
-    let folder = std::env::var_os("TRUNK_STAGING_DIR").context("only Trunk calls this command")?;
-    let folder = PathBuf::from(folder);
-    let mut files = Files::from_dir(&folder)?;
+    let dir = std::env::var_os("TRUNK_STAGING_DIR").context("this command must be run by Trunk")?;
+    let dir = PathBuf::from(dir);
+    let mut files = Files::from_dir(&dir)?;
     files.allow_autoreload()?;
-    files.shorten();
+    files.minify();
     files.add_raftkit()?;
     files.add_offline_manifest()?;
-    files.write(&folder)
+    files.write(&dir)
 }
 
 impl Files {
     /// Relaxes the content security policy for the inline reload script that `trunk serve` adds.
     /// Other builds are left unchanged.
     fn allow_autoreload(&mut self) -> Result<()> {
-        let page = self.page()?;
+        let page = self.index_html()?;
         if page.contains("__TRUNK_ADDRESS__") {
             let page = page.replacen("script-src ", "script-src 'unsafe-inline' ", 1);
             self.add("index.html", page.into_bytes());

@@ -10,13 +10,13 @@ use sha2::{Digest, Sha256};
 use crate::files::{Files, hex_digest};
 
 /// Length of a build ID in characters.
-const BUILD_LENGTH: usize = 16;
+const BUILD_ID_LEN: usize = 16;
 /// The file name of the manifest.
-const NAME: &str = "files.json";
+const MANIFEST_FILE: &str = "files.json";
 /// Listed separately, because some hosts redirect this name to the directory URL.
-const PAGE: &str = "index.html";
+const INDEX_HTML: &str = "index.html";
 /// Prefixes of the files that are not cached: the book, embed files and the lab's downloads.
-const OTHERS: [&str; 6] = [
+const UNCACHED_PREFIXES: [&str; 6] = [
     "docs/",
     "embed.",
     "examples/",
@@ -26,7 +26,7 @@ const OTHERS: [&str; 6] = [
 ];
 
 #[derive(Serialize)]
-struct List<'a> {
+struct Manifest<'a> {
     /// The build ID, derived from the hashes of all files.
     build: String,
     /// The hash of `index.html`.
@@ -38,23 +38,30 @@ struct List<'a> {
 impl Files {
     /// Adds or replaces `files.json`.
     pub(crate) fn add_offline_manifest(&mut self) -> Result<()> {
-        let is_copied = |name: &&str| !OTHERS.iter().any(|other| name.starts_with(other));
-        let names = self.names().filter(is_copied).filter(|name| *name != NAME);
+        let is_cached = |name: &&str| {
+            !UNCACHED_PREFIXES
+                .iter()
+                .any(|prefix| name.starts_with(prefix))
+        };
+        let names = self
+            .names()
+            .filter(is_cached)
+            .filter(|name| *name != MANIFEST_FILE);
         let hash = |name| {
             let digest = Sha256::digest(self.get(name).unwrap_or_default());
             format!("sha256-{}", BASE64_STANDARD.encode(digest))
         };
         let mut files: BTreeMap<&str, String> = names.map(|name| (name, hash(name))).collect();
-        let all = serde_json::to_vec(&files).context("the hashes are no JSON")?;
-        let mut build = hex_digest(&all);
-        build.truncate(BUILD_LENGTH);
-        let list = List {
+        let hashes = serde_json::to_vec(&files).context("cannot serialize the hashes")?;
+        let mut build = hex_digest(&hashes);
+        build.truncate(BUILD_ID_LEN);
+        let manifest = Manifest {
             build,
-            page: files.remove(PAGE).context("there is no index.html")?,
+            page: files.remove(INDEX_HTML).context("index.html is missing")?,
             files,
         };
-        let list = serde_json::to_vec(&list).context("the list is no JSON")?;
-        self.add(NAME, list);
+        let manifest = serde_json::to_vec(&manifest).context("cannot serialize the manifest")?;
+        self.add(MANIFEST_FILE, manifest);
         Ok(())
     }
 }
@@ -63,21 +70,28 @@ impl Files {
 mod tests {
     use super::*;
 
-    fn list(files: &[(&str, &str)]) -> serde_json::Value {
-        let mut all = Files::default();
+    fn build_manifest(files: &[(&str, &str)]) -> serde_json::Value {
+        let mut page = Files::default();
         for (name, text) in files {
-            all.add(name, text.as_bytes().to_vec());
+            page.add(name, text.as_bytes().to_vec());
         }
-        all.add_offline_manifest().expect("a list");
-        let first = all.get(NAME).expect("it is there").to_vec();
-        all.add_offline_manifest().expect("a list");
-        assert_eq!(all.get(NAME), Some(first.as_slice()), "it lists itself");
-        serde_json::from_slice(&first).expect("JSON")
+        page.add_offline_manifest().expect("failed to add manifest");
+        let first = page
+            .get(MANIFEST_FILE)
+            .expect("manifest should exist")
+            .to_vec();
+        page.add_offline_manifest().expect("failed to add manifest");
+        assert_eq!(
+            page.get(MANIFEST_FILE),
+            Some(first.as_slice()),
+            "manifest must not list itself"
+        );
+        serde_json::from_slice(&first).expect("manifest should be valid JSON")
     }
 
     #[test]
     fn manifest_lists_hashes_of_cached_files() {
-        let list = list(&[
+        let manifest = build_manifest(&[
             ("index.html", "abc"),
             ("scenarios/a.toml", "abc"),
             ("examples/course.html", ""),
@@ -87,9 +101,9 @@ mod tests {
         ]);
         // The standard SHA-256 test vector for "abc".
         let abc = "sha256-ungWv48Bz+pBQUDeXa4iI7ADYaOWF3qctBD/YfIAFa0=";
-        assert_eq!(list["page"], abc);
+        assert_eq!(manifest["page"], abc);
         assert_eq!(
-            list["files"],
+            manifest["files"],
             serde_json::json!({ "scenarios/a.toml": abc })
         );
     }
@@ -97,8 +111,11 @@ mod tests {
     #[test]
     fn build_id_changes_with_any_file() {
         let build = |page, script| {
-            let list = list(&[("index.html", page), ("app.js", script)]);
-            list["build"].as_str().expect("a name").to_owned()
+            let manifest = build_manifest(&[("index.html", page), ("app.js", script)]);
+            manifest["build"]
+                .as_str()
+                .expect("missing build ID")
+                .to_owned()
         };
         let first = build("a", "b");
         assert_eq!(first, build("a", "b"));

@@ -8,13 +8,13 @@ use anyhow::{Context, Result, ensure};
 use crate::{exec, files::Files};
 
 /// The file name under which the bundle is served.
-const NAME: &str = "raftkit.go";
+const BUNDLE_FILE: &str = "raftkit.go";
 /// The builder's directory, relative to `crates/lab/raftkit`.
-const BUILDER: &str = "builder/";
+const BUILDER_DIR: &str = "builder/";
 /// The builder's main file. Its leading comment becomes the bundle's header.
-const MAIN: &str = "builder/main.go";
+const MAIN_FILE: &str = "builder/main.go";
 /// Loads the other packages from disk. Excluded from the bundle, which embeds them instead.
-const FROM_SOURCE: &str = "builder/kit_files_from_source.go";
+const DISK_LOADER_FILE: &str = "builder/kit_files_from_source.go";
 
 /// A parsed source file of the builder.
 struct Source<'a> {
@@ -27,7 +27,7 @@ impl Files {
     /// Adds the program that builds a student's Raft for the page.
     pub(super) fn add_raftkit(&mut self) -> Result<()> {
         let sources = Self::from_dir(&exec::root().join("crates/lab/raftkit"))?;
-        self.add(NAME, sources.bundle()?.into_bytes());
+        self.add(BUNDLE_FILE, sources.bundle()?.into_bytes());
         Ok(())
     }
 
@@ -37,30 +37,31 @@ impl Files {
         let (builder, packages): (Vec<&str>, Vec<&str>) = self
             .names()
             .filter(is_code)
-            .partition(|name| name.starts_with(BUILDER));
-        let main = Source::parse(self.text(MAIN)?).context("main.go is no program")?;
+            .partition(|name| name.starts_with(BUILDER_DIR));
+        let main =
+            Source::parse(self.text(MAIN_FILE)?).context("main.go is not in package main")?;
         let mut imports = BTreeSet::from_iter(main.imports);
         let mut code = main.code.to_owned();
         for name in builder {
-            let is_in_folder = name.matches('/').count() == 1;
-            if is_in_folder && ![MAIN, FROM_SOURCE].contains(&name) {
+            let is_top_level = name.matches('/').count() == 1;
+            if is_top_level && ![MAIN_FILE, DISK_LOADER_FILE].contains(&name) {
                 let source = Source::parse(self.text(name)?);
-                let source = source.with_context(|| format!("{name} is no part of a program"))?;
+                let source = source.with_context(|| format!("{name} is not in package main"))?;
                 imports.extend(source.imports);
                 code += &format!("\n{}", source.code);
             }
         }
-        let mut texts = String::new();
+        let mut embedded = String::new();
         for name in packages {
             let text = self.text(name)?;
             ensure!(!text.contains('`'), "{name} must not contain a backquote");
-            texts += &format!("\tkitFiles[\"{name}\"] = `{text}`\n");
+            embedded += &format!("\tkitFiles[\"{name}\"] = `{text}`\n");
         }
         let imports = Vec::from_iter(imports).join("\n\t");
         // The build constraint keeps the file out of any package in the same directory.
         Ok(format!(
             "{}\n//go:build ignore\n\npackage main\n\nimport (\n\t{imports}\n)\n\n{code}\n\
-             func init() {{\n{texts}}}\n",
+             func init() {{\n{embedded}}}\n",
             main.comment
         ))
     }
@@ -68,8 +69,8 @@ impl Files {
     fn text(&self, name: &str) -> Result<&str> {
         let bytes = self
             .get(name)
-            .with_context(|| format!("there is no {name}"))?;
-        std::str::from_utf8(bytes).with_context(|| format!("{name} is no text"))
+            .with_context(|| format!("{name} is missing"))?;
+        std::str::from_utf8(bytes).with_context(|| format!("{name} is not valid UTF-8"))
     }
 }
 
@@ -104,8 +105,8 @@ mod tests {
         let mut files = Files::default();
         for (name, text) in [
             (
-                MAIN,
-                "// Says what it does.\npackage main\n\nimport (\n\t\"fmt\"\n\t\"os\"\n)\n\n\
+                MAIN_FILE,
+                "// Usage.\npackage main\n\nimport (\n\t\"fmt\"\n\t\"os\"\n)\n\n\
                  func main() {}\n",
             ),
             (
@@ -115,7 +116,7 @@ mod tests {
             ("builder/a_test.go", "package main\n\nimport \"testing\"\n"),
             ("builder/testdata/b.go", "package b\n"),
             (
-                FROM_SOURCE,
+                DISK_LOADER_FILE,
                 "package main\n\nimport \"path\"\n\nfunc init() {}\n",
             ),
             ("sync/sync.go", "package sync\n"),
@@ -123,28 +124,28 @@ mod tests {
             files.add(name, text.into());
         }
         assert_eq!(
-            files.bundle().expect("a program"),
-            "// Says what it does.\n\n//go:build ignore\n\npackage main\n\n\
+            files.bundle().expect("failed to bundle raftkit"),
+            "// Usage.\n\n//go:build ignore\n\npackage main\n\n\
              import (\n\t\"fmt\"\n\t\"os\"\n)\n\nfunc main() {}\n\nvar a = fmt.Sprint()\n\n\
              func init() {\n\tkitFiles[\"sync/sync.go\"] = `package sync\n`\n}\n"
         );
         files.add("sync/sync.go", "package `sync`\n".into());
-        assert!(files.bundle().is_err(), "a backquote ends the text");
+        assert!(files.bundle().is_err(), "backquotes must be rejected");
     }
 
     /// Writes the bundle for this working tree and returns its path.
-    fn raftkit() -> PathBuf {
+    fn write_bundle() -> PathBuf {
         let mut files = Files::default();
-        files.add_raftkit().expect("a program");
-        let folder = exec::report_dir("raftkit").expect("a folder");
-        files.write(&folder).expect("a file");
-        folder.join(NAME)
+        files.add_raftkit().expect("failed to bundle raftkit");
+        let dir = exec::report_dir("raftkit").expect("failed to create directory");
+        files.write(&dir).expect("failed to write the bundle");
+        dir.join(BUNDLE_FILE)
     }
 
     #[test]
     fn bundle_has_usage_header_and_packages() {
-        let text = std::fs::read_to_string(raftkit()).expect("a text");
-        let (comment, code) = text.split_once("\n\n").expect("a comment");
+        let text = std::fs::read_to_string(write_bundle()).expect("failed to read the bundle");
+        let (comment, code) = text.split_once("\n\n").expect("missing header comment");
         assert!(
             comment.lines().all(|line| line.starts_with("//")),
             "{comment}"
@@ -158,19 +159,19 @@ mod tests {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "requires Go"]
     fn bundle_is_formatted_and_builds_a_lab() {
-        let file = raftkit();
+        let file = write_bundle();
         let format = exec::output("gofmt", &["-l", &file.to_string_lossy()]);
-        assert_eq!(format.as_deref(), Some(""), "gofmt would change it");
+        assert_eq!(format.as_deref(), Some(""), "bundle is not gofmt-formatted");
         let program = file.with_file_name("raft.wasm");
         let lab = Path::new("tests/lab/mutex");
         let mut run = exec::command("go");
         run.arg("run").arg(&file).arg("-o").arg(&program).arg(lab);
-        let output = run.output().expect("Go is there");
-        let errors = String::from_utf8_lossy(&output.stderr);
-        assert!(output.status.success(), "{errors}");
-        let module = std::fs::read(&program).expect("a program");
+        let output = run.output().expect("failed to run Go");
+        let stderr = String::from_utf8_lossy(&output.stderr);
+        assert!(output.status.success(), "{stderr}");
+        let module = std::fs::read(&program).expect("failed to read the module");
         assert!(module.starts_with(b"\0asm"));
     }
 }

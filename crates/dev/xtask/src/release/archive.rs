@@ -11,42 +11,42 @@ use super::{NAME, VERSION, checksums};
 use crate::files::Files;
 use crate::{exec, tools};
 
-/// Packs the directory [`NAME`] in `folder` and returns the path of the archive.
-pub(super) fn pack(folder: &Path) -> Result<PathBuf> {
+/// Packs the directory [`NAME`] in `dir` and returns the path of the archive.
+pub(super) fn pack(dir: &Path) -> Result<PathBuf> {
     let archive = format!("{NAME}-{VERSION}.tar.gz");
     let mut tar = exec::command("tar");
     // Prevents macOS from adding an AppleDouble metadata file for each file.
-    tar.current_dir(folder).env("COPYFILE_DISABLE", "1");
+    tar.current_dir(dir).env("COPYFILE_DISABLE", "1");
     run(tar.args(["-czf", &archive, NAME]))?;
-    Ok(folder.join(archive))
+    Ok(dir.join(archive))
 }
 
 /// Like [`pack`], but creates an npm package.
-pub(super) fn pack_for_npm(folder: &Path) -> Result<PathBuf> {
+pub(super) fn pack_for_npm(dir: &Path) -> Result<PathBuf> {
     let mut npm = tools::npm("the npm package")?;
-    npm.current_dir(folder.join(NAME));
-    run(npm.args(["pack", "--pack-destination"]).arg(folder))?;
-    Ok(folder.join(format!("{NAME}-{VERSION}.tgz")))
+    npm.current_dir(dir.join(NAME));
+    run(npm.args(["pack", "--pack-destination"]).arg(dir))?;
+    Ok(dir.join(format!("{NAME}-{VERSION}.tgz")))
 }
 
 /// Reads the site from an archive or npm package and verifies its checksums.
 pub(super) fn read(archive: &Path) -> Result<Files> {
-    static READ: AtomicU32 = AtomicU32::new(0);
-    let (process, nth) = (std::process::id(), READ.fetch_add(1, Ordering::Relaxed));
-    let folder = exec::report_dir(&format!("unpacked/{process}-{nth}"))?;
+    static NEXT_ID: AtomicU32 = AtomicU32::new(0);
+    let (process, id) = (std::process::id(), NEXT_ID.fetch_add(1, Ordering::Relaxed));
+    let dir = exec::report_dir(&format!("unpacked/{process}-{id}"))?;
     let mut tar = exec::command("tar");
     tar.arg("-xzf").arg(std::path::absolute(archive)?);
-    tar.args(["--strip-components", "1", "-C"]).arg(&folder);
-    let files = run(&mut tar).and_then(|()| checksums::read_checked(&folder));
-    exec::remove(&folder)?;
-    files.with_context(|| format!("{} is no complete release", archive.display()))
+    tar.args(["--strip-components", "1", "-C"]).arg(&dir);
+    let files = run(&mut tar).and_then(|()| checksums::read_verified(&dir));
+    exec::remove_dir(&dir)?;
+    files.with_context(|| format!("{} is not a complete release", archive.display()))
 }
 
 fn run(command: &mut Command) -> Result<()> {
-    let words = exec::shown(command);
+    let command_line = exec::format_command(command);
     let output = command.output();
-    let output = output.with_context(|| format!("cannot start `{words}`"))?;
-    let errors = String::from_utf8_lossy(&output.stderr);
-    ensure!(output.status.success(), "`{words}` failed: {errors}");
+    let output = output.with_context(|| format!("cannot start `{command_line}`"))?;
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    ensure!(output.status.success(), "`{command_line}` failed: {stderr}");
     Ok(())
 }

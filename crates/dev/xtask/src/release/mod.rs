@@ -26,14 +26,14 @@ const VERSION: &str = env!("CARGO_PKG_VERSION");
 /// Options of `release`.
 #[derive(Debug, Args)]
 pub(crate) struct Release {
-    /// Archives of earlier releases. Their engines stay in this one. If several have the same
-    /// engine, the last one counts.
+    /// Archives of earlier releases. Their engines are included in this release. If several have
+    /// the same engine version, the last one is used.
     #[arg(long, num_args = 1.., value_name = "ARCHIVE")]
     earlier: Vec<PathBuf>,
-    /// Take the built page in this folder instead of building it.
-    #[arg(long, value_name = "FOLDER")]
+    /// Use the page in this directory instead of building it.
+    #[arg(long, value_name = "DIR")]
     page: Option<PathBuf>,
-    /// Fail unless this tag is `v` and the version in `Cargo.toml`.
+    /// Fail unless this tag is `v` followed by the version in `Cargo.toml`.
     #[arg(long)]
     tag: Option<String>,
 }
@@ -57,43 +57,43 @@ pub(crate) fn run(options: &Release, steps: &mut Steps) -> Result<()> {
     }
     let page = Files::from_dir(&options.page.clone().unwrap_or_else(page::dist))?;
     let site = Site::new(page, &earlier)?;
-    let folder = exec::report_dir("release-files")?;
-    steps.run("archive and package", |_| write(&site.files()?, &folder))?;
+    let dir = exec::report_dir("release-files")?;
+    steps.run("archive and package", |_| write(&site.files()?, &dir))?;
     let engines: Vec<String> = site.engines().map(|engine| format!("e{engine}")).collect();
     println!(
         "release {VERSION} with {} is in {}",
         engines.join(", "),
-        folder.display()
+        dir.display()
     );
     Ok(())
 }
 
-/// Replaces the contents of `folder` with the site, its archive and npm package, and their
+/// Replaces the contents of `dir` with the site, its archive and npm package, and their
 /// checksums.
-fn write(site: &Files, folder: &Path) -> Result<()> {
-    exec::remove(folder)?;
-    site.write(&folder.join(NAME))?;
+fn write(site: &Files, dir: &Path) -> Result<()> {
+    exec::remove_dir(dir)?;
+    site.write(&dir.join(NAME))?;
     let mut packed = Files::default();
-    packed.copy_file(&archive::pack(folder)?)?;
-    packed.copy_file(&archive::pack_for_npm(folder)?)?;
-    std::fs::write(folder.join(checksums::FILE), checksums::of(&packed))
+    packed.copy_file(&archive::pack(dir)?)?;
+    packed.copy_file(&archive::pack_for_npm(dir)?)?;
+    std::fs::write(dir.join(checksums::FILE_NAME), checksums::generate(&packed))
         .context("cannot write the checksums")
 }
 
 /// Builds two sites for the end-to-end tests and returns their parent directory. Both contain the
 /// next engine version. `both` also contains the engine of `page`, while `newest` does not.
-pub(crate) fn for_tests(page: &Path, trunk: &Trunk, steps: &mut Steps) -> Result<PathBuf> {
+pub(crate) fn build_test_sites(page: &Path, trunk: &Trunk, steps: &mut Steps) -> Result<PathBuf> {
     let next = trunk.build_next_engine(steps)?;
-    let folder = exec::report_dir("releases")?;
+    let dir = exec::report_dir("releases")?;
     steps.run("releases", |_| {
-        exec::remove(&folder)?;
+        exec::remove_dir(&dir)?;
         let first = Site::new(Files::from_dir(page)?, &[])?;
-        first.files()?.write(&folder.join(NAME))?;
-        let earlier = archive::read(&archive::pack(&folder)?)?;
+        first.files()?.write(&dir.join(NAME))?;
+        let earlier = archive::read(&archive::pack(&dir)?)?;
         let newest = Site::new(next.clone(), &[])?;
-        newest.files()?.write(&folder.join("newest"))?;
+        newest.files()?.write(&dir.join("newest"))?;
         let both = Site::new(next, &[earlier])?;
-        both.files()?.write(&folder.join("both"))
+        both.files()?.write(&dir.join("both"))
     })?;
-    Ok(folder)
+    Ok(dir)
 }

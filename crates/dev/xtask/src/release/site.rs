@@ -12,7 +12,7 @@ use crate::files::Files;
 /// The first engine version with its own directory. No URL refers to an older one.
 const FIRST_ENGINE: u32 = 13;
 /// Files of the newest engine that are also copied to the site root.
-const SHARED: [&str; 8] = [
+const SHARED_FILES: [&str; 8] = [
     "embed.d.ts",
     "embed.js",
     "favicon.svg",
@@ -23,7 +23,7 @@ const SHARED: [&str; 8] = [
     "versions.js",
 ];
 /// Repository files copied to the site root, as `(destination, source)`.
-const OWN: [(&str, &str); 4] = [
+const REPOSITORY_FILES: [(&str, &str); 4] = [
     ("front.js", "www/front/front.js"),
     ("LICENSE-APACHE", "LICENSE-APACHE"),
     ("LICENSE-MIT", "LICENSE-MIT"),
@@ -41,7 +41,7 @@ impl Site {
     /// Combines `page` with the older engines from `earlier`. Later sites take precedence.
     pub(super) fn new(page: Files, earlier: &[Files]) -> Result<Self> {
         let newest = page.engine()?;
-        let mut pages: BTreeMap<u32, Files> = earlier.iter().flat_map(pages_of).collect();
+        let mut pages: BTreeMap<u32, Files> = earlier.iter().flat_map(extract_pages).collect();
         let last = pages.keys().last().copied().unwrap_or(newest);
         ensure!(
             last <= newest,
@@ -60,43 +60,51 @@ impl Site {
     pub(super) fn files(&self) -> Result<Files> {
         let template = exec::root().join("www/front/front.html");
         let template = std::fs::read_to_string(template).context("cannot read front.html")?;
-        let mut files = self.front(&template)?;
+        let mut files = self.root_files(&template)?;
         for (engine, page) in &self.pages {
             for (name, bytes) in page.iter() {
                 files.add(&format!("e{engine}/{name}"), bytes.to_vec());
             }
         }
         // Add placeholders for missing engines, because not every host supports a custom 404 page.
-        for gone in (FIRST_ENGINE..self.newest).filter(|old| !self.pages.contains_key(old)) {
+        for missing in (FIRST_ENGINE..self.newest).filter(|old| !self.pages.contains_key(old)) {
             for name in self.html_pages() {
-                let name = format!("e{gone}/{name}");
-                let page = self.front_page(&template, &name, &format!("data-gone=\"{gone}\""));
+                let name = format!("e{missing}/{name}");
+                let page =
+                    self.render_front_page(&template, &name, &format!("data-gone=\"{missing}\""));
                 files.add(&name, page);
             }
-            files.add(&format!("e{gone}/embed.js"), self.shared("embed.js")?);
+            files.add(
+                &format!("e{missing}/embed.js"),
+                self.read_from_newest("embed.js")?,
+            );
         }
-        files.add("package.json", package().into_bytes());
-        files.add(checksums::FILE, checksums::of(&files).into_bytes());
+        files.add("package.json", package_json().into_bytes());
+        files.add(
+            checksums::FILE_NAME,
+            checksums::generate(&files).into_bytes(),
+        );
         Ok(files)
     }
 
     /// Returns the files outside the engine directories.
-    fn front(&self, template: &str) -> Result<Files> {
+    fn root_files(&self, template: &str) -> Result<Files> {
         let mut files = Files::default();
         for name in self.html_pages() {
-            let to = name.strip_suffix("index.html").unwrap_or(name);
-            let page = self.front_page(template, name, &format!("data-forward=\"{to}\""));
+            let target = name.strip_suffix("index.html").unwrap_or(name);
+            let page =
+                self.render_front_page(template, name, &format!("data-forward=\"{target}\""));
             files.add(name, page);
         }
-        let list = self.front_page(template, "versions.html", "");
+        let list = self.render_front_page(template, "versions.html", "");
         files.add("versions.html", list);
         let engines: Vec<u32> = self.engines().collect();
         let versions = json!({ "release": VERSION, "newest": self.newest, "engines": engines });
         files.add("versions.json", format!("{versions}\n").into_bytes());
-        for name in SHARED {
-            files.add(name, self.shared(name)?);
+        for name in SHARED_FILES {
+            files.add(name, self.read_from_newest(name)?);
         }
-        for (name, path) in OWN {
+        for (name, path) in REPOSITORY_FILES {
             files.read(name, &exec::root().join(path))?;
         }
         files.add_offline_manifest()?;
@@ -104,8 +112,12 @@ impl Site {
     }
 
     /// Renders the template for page `name`. `purpose` is the attribute that controls `front.js`.
-    fn front_page(&self, template: &str, name: &str, purpose: &str) -> Vec<u8> {
-        let engines: Vec<String> = self.engines().rev().map(|one| one.to_string()).collect();
+    fn render_front_page(&self, template: &str, name: &str, purpose: &str) -> Vec<u8> {
+        let engines: Vec<String> = self
+            .engines()
+            .rev()
+            .map(|engine| engine.to_string())
+            .collect();
         let root = match name.matches('/').count() {
             0 => "./".to_owned(),
             depth => "../".repeat(depth),
@@ -120,18 +132,18 @@ impl Site {
         names.filter(|name| name.ends_with(".html"))
     }
 
-    fn shared(&self, name: &str) -> Result<Vec<u8>> {
+    fn read_from_newest(&self, name: &str) -> Result<Vec<u8>> {
         let bytes = self.pages[&self.newest].get(name).map(<[u8]>::to_vec);
         bytes.with_context(|| format!("the page has no {name}: build it again"))
     }
 }
 
 /// Extracts the built pages from a site, skipping placeholders for missing engines.
-fn pages_of(site: &Files) -> BTreeMap<u32, Files> {
+fn extract_pages(site: &Files) -> BTreeMap<u32, Files> {
     let mut pages = BTreeMap::<u32, Files>::new();
     for (name, bytes) in site.iter() {
-        if let Some((folder, name)) = name.split_once('/')
-            && let Some(Ok(engine)) = folder.strip_prefix('e').map(str::parse)
+        if let Some((dir, name)) = name.split_once('/')
+            && let Some(Ok(engine)) = dir.strip_prefix('e').map(str::parse)
         {
             pages.entry(engine).or_default().add(name, bytes.to_vec());
         }
@@ -141,7 +153,7 @@ fn pages_of(site: &Files) -> BTreeMap<u32, Files> {
 }
 
 /// Returns the contents of `package.json`.
-fn package() -> String {
+fn package_json() -> String {
     let package = json!({
         "name": NAME,
         "version": VERSION,

@@ -32,16 +32,23 @@ struct Workflow {
 }
 
 fn parse(workflow: &[u8]) -> Workflow {
-    let folder = Steps::new().run("parser", |progress| WORKFLOW_PARSER.ensure(progress));
+    let dir = Steps::new().run("parser", |progress| {
+        WORKFLOW_PARSER.ensure_installed(progress)
+    });
     let mut node = exec::command("node");
     node.arg("crates/dev/xtask/src/workflows/read.mjs");
-    node.arg(folder.expect("the parser").join(WORKFLOW_PARSER.program));
+    node.arg(
+        dir.expect("failed to install the parser")
+            .join(WORKFLOW_PARSER.program),
+    );
     let node = node.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn();
-    let mut node = node.expect("Node runs");
+    let mut node = node.expect("failed to start Node");
     let written = node.stdin.take().map(|mut input| input.write_all(workflow));
-    written.expect("a pipe").expect("Node reads");
-    let output = node.wait_with_output().expect("Node ends");
-    serde_json::from_slice(&output.stdout).expect("the parser answers")
+    written
+        .expect("stdin should be piped")
+        .expect("failed to write to Node");
+    let output = node.wait_with_output().expect("failed to wait for Node");
+    serde_json::from_slice(&output.stdout).expect("parser output should be valid JSON")
 }
 
 fn read(name: &str) -> String {
@@ -49,32 +56,35 @@ fn read(name: &str) -> String {
 }
 
 /// Checks that a script line runs a command from this repository or an allowed external one.
-fn find(line: &str) -> Result<(), String> {
+fn check_command(line: &str) -> Result<(), String> {
     let Some(arguments) = line.strip_prefix("cargo xtask ") else {
         let is_ours = line.starts_with(".ci/") && exec::root().join(line).is_file();
-        let is_known = is_ours || EXTERNAL_COMMANDS.iter().any(|one| line.starts_with(one));
-        return is_known.then_some(()).ok_or("it is unknown".to_owned());
+        let is_known = is_ours
+            || EXTERNAL_COMMANDS
+                .iter()
+                .any(|prefix| line.starts_with(prefix));
+        return is_known.then_some(()).ok_or("unknown command".to_owned());
     };
-    let words: Vec<&str> = line.split_whitespace().skip(1).collect();
-    Options::try_parse_from(&words).map_err(|error| error.to_string())?;
-    let same = format!("\ncargo xtask {} ", words[1]);
-    let is_tested = read(".ci/run").contains(&same);
+    let args: Vec<&str> = line.split_whitespace().skip(1).collect();
+    Options::try_parse_from(&args).map_err(|error| error.to_string())?;
+    let ci_command = format!("\ncargo xtask {} ", args[1]);
+    let is_tested = read(".ci/run").contains(&ci_command);
     is_tested
         .then_some(())
-        .ok_or(format!(".ci/run has nothing like `{arguments}`"))
+        .ok_or(format!(".ci/run has no command like `{arguments}`"))
 }
 
 #[test]
 fn workflows_match_schema_and_use_known_commands() {
-    let folder = exec::root().join(".github/workflows");
-    let files = Files::from_dir(&folder).expect("the workflows");
+    let dir = exec::root().join(".github/workflows");
+    let files = Files::from_dir(&dir).expect("failed to read the workflows");
     let mut lines = Vec::new();
     for (name, text) in files.iter() {
         let Workflow { errors, scripts } = parse(text);
         assert!(errors.is_empty(), "{name}: {errors:#?}");
-        assert!(!scripts.is_empty(), "{name} runs nothing");
+        assert!(!scripts.is_empty(), "{name} has no `run:` steps");
         for line in scripts.iter().flat_map(|script| script.lines()) {
-            assert_eq!(find(line), Ok(()), "{name}: {line}");
+            assert_eq!(check_command(line), Ok(()), "{name}: {line}");
             lines.push(line.to_owned());
         }
     }
@@ -83,8 +93,8 @@ fn workflows_match_schema_and_use_known_commands() {
 
 #[test]
 fn detects_misspelled_key_or_command() {
-    let misspelt = read(".github/workflows/pages.yml").replace("runs-on", "run-on");
-    let errors = parse(misspelt.as_bytes()).errors;
+    let misspelled = read(".github/workflows/pages.yml").replace("runs-on", "run-on");
+    let errors = parse(misspelled.as_bytes()).errors;
     assert!(errors.iter().any(|error| error.contains("run-on")));
     for line in [
         ".ci/test",
@@ -93,7 +103,7 @@ fn detects_misspelled_key_or_command() {
         "cargo xtask shots",
         "cargo test",
     ] {
-        assert!(find(line).is_err(), "{line}");
+        assert!(check_command(line).is_err(), "{line}");
     }
 }
 

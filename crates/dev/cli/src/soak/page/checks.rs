@@ -31,19 +31,19 @@ pub(super) enum Goal {
 
 impl Goal {
     pub(super) fn is_met(&self, frame: &Frame) -> bool {
-        frame.regions.iter().any(|shown| {
-            let RegionFrame { region, .. } = shown;
+        frame.regions.iter().any(|region_frame| {
+            let RegionFrame { region, .. } = region_frame;
             let has_peer = |store: &StoreId| region.peer_on(*store).is_some();
             match self {
                 Self::Voters(id, voters) => {
                     region.id == *id
-                        && shown.joint.is_none()
+                        && region_frame.joint.is_none()
                         && voters.iter().all(has_peer)
-                        && region.peers.len() <= voters.len() + shown.learners.len()
+                        && region.peers.len() <= voters.len() + region_frame.learners.len()
                 }
                 Self::Peer(id, store) => region.id == *id && has_peer(store),
                 Self::NoPeer(id, store) => region.id == *id && !has_peer(store),
-                Self::Leader(id, store) => region.id == *id && shown.leader == Some(*store),
+                Self::Leader(id, store) => region.id == *id && region_frame.leader == Some(*store),
                 Self::Boundary(key) => region.start == key,
             }
         })
@@ -66,11 +66,11 @@ pub(super) fn check_no_pending_requests(session: &mut Session) -> Result<()> {
 
 /// Checks that each request to a healthy cluster reaches its goal or is rejected with a notice.
 pub(super) fn check_requests_complete(session: &mut Session, mut goals: Vec<Goal>) -> Result<()> {
-    let is_explained = poll(session, RECOVERY_TIMEOUT_MS, |session| {
+    let is_resolved = poll(session, RECOVERY_TIMEOUT_MS, |session| {
         goals.retain(|goal| !goal.is_met(session.frame()));
         goals.len() <= session.notices.len()
     })?;
-    ensure!(is_explained, "a request was silently dropped: {goals:?}");
+    ensure!(is_resolved, "a request was silently dropped: {goals:?}");
     check_no_pending_requests(session)?;
     for notice in &session.notices {
         if let PageNotice::AdminFailed(_, action, AdminError::TimedOut) = notice {
@@ -96,9 +96,9 @@ pub(super) fn has_lost_store(session: &Session) -> bool {
 pub(super) fn check_regions_recover(session: &mut Session) -> Result<()> {
     // Restarted stores report their regions only once they have booted.
     session.run_ms(POLL_INTERVAL_MS)?;
-    for shown in session.frame().regions.clone() {
-        let id = shown.region.id;
-        if !write(session, &shown.region)? && has_quorum(session, id) {
+    for region_frame in session.frame().regions.clone() {
+        let id = region_frame.region.id;
+        if !write(session, &region_frame.region)? && has_quorum(session, id) {
             bail!("{id} has a quorum but does not accept a write");
         }
     }
@@ -106,7 +106,7 @@ pub(super) fn check_regions_recover(session: &mut Session) -> Result<()> {
     let regions = session.frame().regions.clone();
     let all_have_quorum =
         |session: &Session| regions.iter().all(|it| has_quorum(session, it.region.id));
-    for id in regions.iter().map(|shown| shown.region.id) {
+    for id in regions.iter().map(|region_frame| region_frame.region.id) {
         let is_done = |session: &Session| is_caught_up(session, id) || !all_have_quorum(session);
         ensure!(
             poll(session, RECOVERY_TIMEOUT_MS, is_done)?,
@@ -187,11 +187,11 @@ fn is_caught_up(session: &Session, id: RegionId) -> bool {
         return false;
     };
     let members = leader.conf_state();
-    let runs = |store| session.page.process_state(store) == Some(ProcessStatus::Up);
+    let is_running = |store| session.page.process_state(store) == Some(ProcessStatus::Up);
     let mut voters = region
         .peers
         .iter()
-        .filter(|peer| members.is_voter(peer.id) && runs(peer.store));
+        .filter(|peer| members.is_voter(peer.id) && is_running(peer.store));
     !members.is_joint()
         && voters.all(|voter| {
             groups()

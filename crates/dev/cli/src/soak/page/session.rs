@@ -144,8 +144,8 @@ impl Session {
     }
 
     /// Selects the region at this position in key order.
-    pub(super) fn show_region(&mut self, nth: usize) {
-        let region = self.frame().regions[nth].region.id;
+    pub(super) fn show_region(&mut self, index: usize) {
+        let region = self.frame().regions[index].region.id;
         self.page
             .update(Event::Msg(RegionMsg::Show(region).into()), 0.0);
         self.sim.conductor_mut().show(region);

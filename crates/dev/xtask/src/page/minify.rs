@@ -8,42 +8,42 @@
 
 use std::collections::BTreeSet;
 
-use super::MODULE;
+use super::MODULE_SUFFIX;
 use crate::files::{Files, hex_digest};
 
 /// The length of a hash in a name, in hexadecimal digits.
-const HASH: usize = 16;
+const HASH_LEN: usize = 16;
 /// Number of those digits used for the counter.
-const NUMBER: usize = 6;
+const COUNTER_LEN: usize = 6;
 /// The ID of the WebAssembly code section. All import and export names precede it.
-const CODE: u8 = 10;
+const CODE_SECTION_ID: u8 = 10;
 /// Size of the WebAssembly module header in bytes.
-const HEADER: usize = 8;
+const HEADER_LEN: usize = 8;
 
 /// Scripts loaded on every visit. Others, such as `embed.js`, are left readable.
-const FIRST_SCRIPTS: [&str; 3] = ["boot.js", "early.js", "worker.js"];
+const STARTUP_SCRIPTS: [&str; 3] = ["boot.js", "early.js", "worker.js"];
 
 impl Files {
     /// Replaces the hashes in names shared by scripts and modules, and strips comments and
     /// indentation from the scripts and the page's styles.
-    pub(super) fn shorten(&mut self) {
-        let modules = self.names().filter(|name| name.ends_with(MODULE));
+    pub(super) fn minify(&mut self) {
+        let modules = self.names().filter(|name| name.ends_with(MODULE_SUFFIX));
         let modules: Vec<String> = modules.map(str::to_owned).collect();
         for module in modules {
-            let script = module.replace(MODULE, ".js");
+            let script = module.replace(MODULE_SUFFIX, ".js");
             let (Some(old_script), Some(old_module)) = (self.get(&script), self.get(&module))
             else {
                 continue;
             };
             let (mut new_script, mut new_module) = (old_script.to_vec(), old_module.to_vec());
-            let names = hashed(&new_script);
-            let names_end = before_code(&new_module);
-            number(&mut new_script, &names);
-            number(&mut new_module[..names_end], &names);
+            let names = find_hashed_names(&new_script);
+            let names_end = code_section_offset(&new_module);
+            replace_hashes(&mut new_script, &names);
+            replace_hashes(&mut new_module[..names_end], &names);
             self.add(&script, minify_script(&new_script));
             self.add(&module, new_module);
         }
-        for name in FIRST_SCRIPTS {
+        for name in STARTUP_SCRIPTS {
             if let Some(script) = self.get(name).map(minify_script) {
                 self.add(name, script);
             }
@@ -57,19 +57,19 @@ impl Files {
 
 /// Whether `text` ends in a separator followed by a hash.
 fn ends_in_hash(text: &[u8]) -> bool {
-    let Some((rest, hash)) = text.split_last_chunk::<HASH>() else {
+    let Some((rest, hash)) = text.split_last_chunk::<HASH_LEN>() else {
         return false;
     };
-    let is_digit = |sign: &u8| matches!(sign, b'0'..=b'9' | b'a'..=b'f');
+    let is_digit = |byte: &u8| matches!(byte, b'0'..=b'9' | b'a'..=b'f');
     (rest.ends_with(b"_") || rest.ends_with(b"_h")) && hash.iter().all(is_digit)
 }
 
 /// Returns the hashed names in a script, each truncated after its hash.
-fn hashed(script: &[u8]) -> BTreeSet<Vec<u8>> {
-    let is_sign = |sign: &u8| sign.is_ascii_alphanumeric() || matches!(sign, b'_' | b'$');
-    let words = script.split(|sign| !is_sign(sign));
+fn find_hashed_names(script: &[u8]) -> BTreeSet<Vec<u8>> {
+    let is_name_byte = |byte: &u8| byte.is_ascii_alphanumeric() || matches!(byte, b'_' | b'$');
+    let words = script.split(|byte| !is_name_byte(byte));
     let to_hash = |word: &[u8]| {
-        let end = (HASH..=word.len()).find(|end| ends_in_hash(&word[..*end]))?;
+        let end = (HASH_LEN..=word.len()).find(|end| ends_in_hash(&word[..*end]))?;
         Some(word[..end].to_vec())
     };
     words.filter_map(to_hash).collect()
@@ -77,36 +77,37 @@ fn hashed(script: &[u8]) -> BTreeSet<Vec<u8>> {
 
 /// Replaces each name's hash with a shared prefix and the name's index among those with the same
 /// stem. The length is preserved, so the module's length fields stay valid.
-fn number(bytes: &mut [u8], names: &BTreeSet<Vec<u8>>) {
+fn replace_hashes(bytes: &mut [u8], names: &BTreeSet<Vec<u8>>) {
     let all: Vec<u8> = names.iter().flatten().copied().collect();
     let mut shared = hex_digest(&all);
-    shared.truncate(HASH - NUMBER);
-    for end in HASH..=bytes.len() {
+    shared.truncate(HASH_LEN - COUNTER_LEN);
+    for end in HASH_LEN..=bytes.len() {
         if !ends_in_hash(&bytes[..end]) {
             continue;
         }
         let Some(name) = names.iter().find(|name| bytes[..end].ends_with(name)) else {
             continue;
         };
-        let start = &name[..name.len() - HASH];
-        let alike = |other: &&Vec<u8>| other.len() == name.len() && other.starts_with(start);
-        let nth = names.range(..name.clone()).filter(alike).count();
-        bytes[end - HASH..end].copy_from_slice(format!("{shared}{nth:0NUMBER$}").as_bytes());
+        let stem = &name[..name.len() - HASH_LEN];
+        let has_same_stem = |other: &&Vec<u8>| other.len() == name.len() && other.starts_with(stem);
+        let index = names.range(..name.clone()).filter(has_same_stem).count();
+        bytes[end - HASH_LEN..end]
+            .copy_from_slice(format!("{shared}{index:0COUNTER_LEN$}").as_bytes());
     }
 }
 
 /// Returns the offset of a module's code section.
-fn before_code(module: &[u8]) -> usize {
-    let mut at = HEADER;
-    while let Some((kind, rest)) = module.get(at..).and_then(<[u8]>::split_first) {
-        if *kind == CODE {
-            return at;
+fn code_section_offset(module: &[u8]) -> usize {
+    let mut offset = HEADER_LEN;
+    while let Some((kind, rest)) = module.get(offset..).and_then(<[u8]>::split_first) {
+        if *kind == CODE_SECTION_ID {
+            return offset;
         }
         // The section length is LEB128-encoded.
         let digits = rest.iter().take_while(|byte| **byte >= 0x80).count() + 1;
         let length = rest.iter().take(digits).rev();
         let length = length.fold(0, |sum, byte| (sum << 7) | usize::from(byte & 0x7f));
-        at += 1 + digits + length;
+        offset += 1 + digits + length;
     }
     module.len()
 }
@@ -155,9 +156,9 @@ mod tests {
         wasm.invoke__hd1ed28a354836dde_9(1), '0a59fcf7b0e32763'";
 
     /// Builds a module whose import and code sections both contain `names`.
-    fn module(names: &str) -> Vec<u8> {
+    fn build_module(names: &str) -> Vec<u8> {
         let mut module = b"\0asm\x01\0\0\0".to_vec();
-        for kind in [2, CODE] {
+        for kind in [2, CODE_SECTION_ID] {
             let length = names.len();
             module.extend([kind, (length & 0x7f) as u8 | 0x80, (length >> 7) as u8]);
             module.extend(names.bytes());
@@ -166,21 +167,21 @@ mod tests {
     }
 
     /// Returns the minified script and module as lossy UTF-8.
-    fn shortened(script: &str) -> [String; 2] {
+    fn minify_program(script: &str) -> [String; 2] {
         let mut files = Files::default();
         files.add("app.js", script.into());
-        files.add("app_bg.wasm", module(script));
-        files.shorten();
+        files.add("app_bg.wasm", build_module(script));
+        files.minify();
         ["app.js", "app_bg.wasm"].map(|name| {
-            let file = files.get(name).expect("it is there");
+            let file = files.get(name).expect("file should exist");
             String::from_utf8_lossy(file).into_owned()
         })
     }
 
     #[test]
     fn replaces_name_hashes_with_counters() {
-        let [script, module] = shortened(SCRIPT);
-        let shared = &script["__wbg_get_".len()..][..HASH - NUMBER];
+        let [script, module] = minify_program(SCRIPT);
+        let shared = &script["__wbg_get_".len()..][..HASH_LEN - COUNTER_LEN];
         let expected = SCRIPT
             .replace("get_0a59fcf7b0e32763", &format!("get_{shared}000000"))
             .replace("get_e659fcf7b0e32763", &format!("get_{shared}000001"))
@@ -188,8 +189,8 @@ mod tests {
         assert_eq!(script, expected);
         assert_eq!(module.matches(&script).count(), 1);
         assert!(module.ends_with(SCRIPT), "code must not change");
-        let [other, _] = shortened(&SCRIPT.replace("0a59", "0a58"));
-        assert!(!other.contains(shared), "files of two builds fit together");
+        let [other, _] = minify_program(&SCRIPT.replace("0a59", "0a58"));
+        assert!(!other.contains(shared), "builds must not share a prefix");
     }
 
     #[test]

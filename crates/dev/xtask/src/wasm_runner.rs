@@ -1,0 +1,64 @@
+//! Cargo's runner for WebAssembly tests: `cargo test --target wasm32-unknown-unknown`.
+
+use std::ffi::OsString;
+use std::process::ExitCode;
+
+use anyhow::{Context, Result};
+use clap::Args;
+
+use crate::browsers::{Browser, InstalledBrowser};
+use crate::exec;
+use crate::steps::Steps;
+use crate::tools::{self, GECKODRIVER, InstalledTools};
+
+/// Timeouts in seconds for a test binary and for starting the browser's driver.
+const SUITE_TIMEOUT_SECS: &str = "1200";
+const DRIVER_TIMEOUT_SECS: &str = "60";
+
+/// Options of `wasm-runner`.
+#[derive(Debug, Args)]
+#[command(disable_help_flag = true)]
+pub(crate) struct WasmRunner {
+    /// The test binary and its arguments.
+    #[arg(allow_hyphen_values = true, trailing_var_arg = true)]
+    arguments: Vec<OsString>,
+}
+
+/// Installs the missing tools and runs a test binary in Chromium, or in Firefox if `BROWSER` is
+/// `firefox`.
+pub(crate) fn run(options: &WasmRunner, steps: &mut Steps) -> Result<ExitCode> {
+    let (browser, needed) = match std::env::var("BROWSER").as_deref() {
+        Ok("firefox") => (Browser::Firefox, &[GECKODRIVER][..]),
+        _ => (Browser::Chromium, &[][..]),
+    };
+    let tools = tools::prepare(needed, steps)?.with_test_runner(steps)?;
+    let browser = browser.prepare(&tools, steps)?;
+    let mut command = exec::command(tools.program("wasm-bindgen-test-runner")?);
+    // The runner serves the files in the package's directory.
+    command.current_dir(std::env::current_dir()?);
+    configure(&mut command, &tools, &browser)?;
+    let status = command.args(&options.arguments).status();
+    match status.context("cannot start the test runner")?.success() {
+        true => Ok(ExitCode::SUCCESS),
+        false => Ok(ExitCode::FAILURE),
+    }
+}
+
+/// Sets the environment of the runner, or of a Cargo command that calls it.
+pub(crate) fn configure(
+    command: &mut std::process::Command,
+    tools: &InstalledTools,
+    browser: &InstalledBrowser,
+) -> Result<()> {
+    let runner = tools.program("wasm-bindgen-test-runner")?;
+    let capabilities = exec::root().join("tests/webdriver.json");
+    command
+        .env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER", runner)
+        // The default for suites that do not need a DOM.
+        .env("WASM_BINDGEN_USE_DEDICATED_WORKER", "1")
+        .env("WASM_BINDGEN_TEST_TIMEOUT", SUITE_TIMEOUT_SECS)
+        .env("WASM_BINDGEN_TEST_DRIVER_TIMEOUT", DRIVER_TIMEOUT_SECS)
+        .env("WASM_BINDGEN_TEST_WEBDRIVER_JSON", capabilities);
+    browser.configure(command);
+    Ok(())
+}
