@@ -86,16 +86,16 @@
       this.#frame = null;
     }
 
-    attributeChangedCallback(name, before, now) {
-      if (!this.#frame || before === now) return;
+    attributeChangedCallback(name, old, value) {
+      if (!this.#frame || old === value) return;
       this.#rejectPending("the cluster was replaced");
       this.#frame.src = this.address;
     }
 
     /** The URL of the frame. It also works in a plain iframe. */
     get address() {
-      const home = SCRIPT?.src || location.href;
-      const url = parseUrl(this.getAttribute("src") || "./", home) ?? new URL("./", home);
+      const base = SCRIPT?.src || location.href;
+      const url = parseUrl(this.getAttribute("src") || "./", base) ?? new URL("./", base);
       // A share link either names a scene or contains its run in the fragment.
       const link = this.getAttribute("link");
       const { hash, searchParams } = parseUrl(link ?? "about:blank", document.baseURI) ?? {};
@@ -180,8 +180,8 @@
       return null;
     }
 
-    #send(number, line) {
-      const text = `${MESSAGE_PREFIX}${VERSION}${number} ${line}`;
+    #send(id, line) {
+      const text = `${MESSAGE_PREFIX}${VERSION}${id} ${line}`;
       this.#frame.contentWindow.postMessage(text, new URL(this.#frame.src).origin);
     }
 
@@ -245,7 +245,7 @@
     #emit({ event, time, detail }) {
       if (event === "ready" && !this.#isReady) {
         this.#isReady = true;
-        for (const [number, { line }] of this.#pending) this.#send(number, line);
+        for (const [id, { line }] of this.#pending) this.#send(id, line);
         if (!this.#isVisible) this.#send(0, "away");
       }
       const link = () => this.ask(`link ${time}`);

@@ -1,4 +1,4 @@
-// Has `offline.js` cache the page. boot.js loads this once the visitor has stayed for a while.
+// Registers `offline.js` to cache the page. boot.js loads this after a delay.
 
 async function requestCaching(directory) {
   // The host can disable caching. See `offline.js`.

@@ -9,12 +9,12 @@
     const { width, height } = source.getBoundingClientRect();
     const copy = source.cloneNode(true);
     // Only the computed style has the current values of animated properties.
-    const moving = new Set(source.getAnimations({ subtree: true }).map((one) => one.effect.target));
+    const animated = new Set(source.getAnimations({ subtree: true }).map((a) => a.effect.target));
     const [from, to] = [source, copy].map((top) => [top, ...top.querySelectorAll("*")]);
-    from.forEach((element, nth) => {
-      if (!moving.has(element)) return;
+    from.forEach((element, i) => {
+      if (!animated.has(element)) return;
       const { transform, opacity } = getComputedStyle(element);
-      Object.assign(to[nth].style, { transform, opacity });
+      Object.assign(to[i].style, { transform, opacity });
     });
     const tools = ".head-tools, .past-bar, .heal, .dk-head .btn, .dk-head .ib";
     copy.querySelectorAll(tools).forEach((tool) => tool.remove());

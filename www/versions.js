@@ -37,13 +37,13 @@ const toPromise = (request) =>
     request.onerror = request.onabort = () => reject(request.error);
   });
 
-/** The first bytes of the recording in a link. The rest may be cut off, or unpack to gigabytes. */
+/** The first bytes of a link's recording. The rest may be truncated or expand to gigabytes. */
 async function decodePrefix(fragment) {
   const text = atob(fragment.slice("#run=".length).replaceAll("-", "+").replaceAll("_", "/"));
-  const bytes = Uint8Array.from(text, (letter) => letter.charCodeAt(0));
+  const bytes = Uint8Array.from(text, (char) => char.charCodeAt(0));
   if (!text.startsWith("RPln")) return bytes;
-  const packed = new Blob([bytes.subarray(4)]).stream();
-  const reader = packed.pipeThrough(new DecompressionStream("deflate-raw")).getReader();
+  const deflated = new Blob([bytes.subarray(4)]).stream();
+  const reader = deflated.pipeThrough(new DecompressionStream("deflate-raw")).getReader();
   const { value } = await reader.read();
   reader.cancel().catch(() => {});
   return value;
@@ -118,7 +118,7 @@ async function receiveHandover() {
 
 /**
  * Opens a run in the engine that made it. `run` is the fragment of a link, a fetched recording, or
- * a local file. The promise is fulfilled only if this page should try the run itself.
+ * a local file. The promise resolves only if this page should open the run itself.
  */
 export async function forwardRun(run) {
   // Let the engine report the error for a corrupt run.
@@ -152,7 +152,7 @@ export async function savedClusters() {
     const [, engine = UNNUMBERED_ENGINE, cluster] = /^rp(?:-e(\d+))?\/([\w-]+)$/.exec(name) ?? [];
     if (cluster) found.push([Number(engine), cluster]);
   }
-  found.sort(([one], [other]) => other - one);
+  found.sort(([a], [b]) => b - a);
   const clustersOf = (engine) =>
     found.filter(([version]) => version === engine).map(([, name]) => name);
   return new Map(found.map(([engine]) => [engine, clustersOf(engine).sort()]));

@@ -6,61 +6,61 @@ use anyhow::{Context, Result, ensure};
 use protocol::Hook;
 use serde_json::json;
 use tests::harness::{
-    Fixture, Hosting, ONE_REGION, Options, Page, REPORTS, SUB_PATH, Selector, Server, TIMEOUT, by,
-    run_parallel, storage_name, until,
+    CSP_REPORT_PATH, Fixture, Hosting, ONE_REGION, Options, Page, SUB_PATH, Selector, Server,
+    TIMEOUT, by, run_parallel, storage_name, until,
 };
 use types::frame::ProcessStatus;
 use types::io::Stop;
 
 /// The content security policy under which the page must run, with no other origins.
-const STRICT: &str = "script-src 'self' 'wasm-unsafe-eval'";
-const NOTHING_FROM_OUTSIDE: &str = "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'; \
+const STRICT_CSP: &str = "script-src 'self' 'wasm-unsafe-eval'";
+const SAME_ORIGIN_CSP: &str = "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'; \
     style-src 'self' 'unsafe-inline'; worker-src 'self' blob:; img-src 'self' data: blob:; \
     connect-src 'self' blob:";
 
 /// Checks that the cluster serves a write and a read.
-async fn works(page: &Page) -> Result<()> {
+async fn check_put_and_get(page: &Page) -> Result<()> {
     page.leader().await?;
-    page.put("weather", "bad").await?;
-    let value = page.get("weather").await?;
-    ensure!(value.as_deref() == Some("bad"), "read {value:?}");
+    page.put("color", "red").await?;
+    let value = page.get("color").await?;
+    ensure!(value.as_deref() == Some("red"), "read {value:?}");
     Ok(())
 }
 
 /// Checks that the page reports that its disks are in memory, and why.
-async fn says_memory(page: &Page) -> Result<()> {
+async fn check_memory_banner(page: &Page) -> Result<()> {
     let disks: String = page
         .script("return document.documentElement.dataset.disks ?? ''", &[])
         .await?;
-    ensure!(disks == "memory", "the disks are {disks:?}");
+    ensure!(disks == "memory", "unexpected disk mode {disks:?}");
     page.find(&by("banner-memory")).await?;
     ensure!(
-        page.shows(&by("banner-memory")).await?,
-        "the banner cannot be seen"
+        page.is_visible(&by("banner-memory")).await?,
+        "the banner is not visible"
     );
     page.text(&by("banner-reason")).await.map(drop)
 }
 
 #[tokio::test]
 async fn blocked_indexeddb_falls_back_to_memory_with_banner() -> Result<()> {
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         let options = Options {
             no_site_data: true,
             ..Options::default()
         };
-        let page = Page::new(bench.browser(&options).await?, &bench.page_url(""));
+        let page = Page::new(fixture.browser(&options).await?, &fixture.page_url(""));
         page.open().await?;
-        says_memory(&page).await?;
-        works(&page).await
+        check_memory_banner(&page).await?;
+        check_put_and_get(&page).await
     })
     .await
 }
 
-/// A page on another origin with our page in a sandboxed frame. The driver is in the frame.
-async fn framed(bench: &Fixture, inner: &Server) -> Result<(Server, Page)> {
+/// Opens the page in a sandboxed frame on another origin, and switches the driver to the frame.
+async fn open_in_sandboxed_frame(fixture: &Fixture, inner: &Server) -> Result<(Server, Page)> {
     let url = inner.url(&format!(
         "/?hooks=1&cluster={}{ONE_REGION}",
-        bench.cluster("c")
+        fixture.cluster("c")
     ));
     let html = format!(
         "<!doctype html><title>Course</title><iframe sandbox=\"allow-scripts\" width=\"1200\" \
@@ -68,14 +68,14 @@ async fn framed(bench: &Fixture, inner: &Server) -> Result<(Server, Page)> {
         url.replace('&', "&amp;")
     );
     let pages = BTreeMap::from([("/course.html".to_owned(), html.into_bytes())]);
-    let outer = bench
-        .host(Hosting {
+    let outer = fixture
+        .serve(Hosting {
             pages,
             ..Hosting::default()
         })
         .await?;
     let page = Page::new(
-        bench.browser(&Options::default()).await?,
+        fixture.browser(&Options::default()).await?,
         &outer.url("/course.html"),
     );
     page.session.driver.goto(page.url.as_str()).await?;
@@ -85,59 +85,59 @@ async fn framed(bench: &Fixture, inner: &Server) -> Result<(Server, Page)> {
 
 #[tokio::test]
 async fn sandboxed_frame_with_cors_uses_memory_disks() -> Result<()> {
-    run_parallel(|bench| async move {
-        let inner = bench
-            .host(Hosting {
+    run_parallel(|fixture| async move {
+        let inner = fixture
+            .serve(Hosting {
                 cors: true,
                 ..Hosting::default()
             })
             .await?;
-        let (_outer, page) = framed(&bench, &inner).await?;
-        page.opened().await?;
-        says_memory(&page).await?;
-        works(&page).await
+        let (_outer, page) = open_in_sandboxed_frame(&fixture, &inner).await?;
+        page.wait_until_open().await?;
+        check_memory_banner(&page).await?;
+        check_put_and_get(&page).await
     })
     .await
 }
 
 /// Waits until the page reports a missing feature without running the app.
-async fn says_missing(page: &Page, what: &str) -> Result<()> {
+async fn wait_for_startup_error(page: &Page, expected: &str) -> Result<()> {
     let script = "
         const failed = document.getElementById('failed');
         const seen = failed && getComputedStyle(failed).display !== 'none';
         return [document.documentElement.dataset.failed ?? '', seen ? failed.innerText : ''];";
-    until(format!("the page says {what}"), TIMEOUT, || async {
+    until(format!("the page reports {expected}"), TIMEOUT, || async {
         let (failed, text): (String, String) = page.script(script, &[]).await?;
-        Ok((failed == what && text.trim().len() > 20).then_some(()))
+        Ok((failed == expected && text.trim().len() > 20).then_some(()))
     })
     .await
 }
 
 #[tokio::test]
 async fn sandboxed_frame_without_cors_shows_static_error() -> Result<()> {
-    run_parallel(|bench| async move {
-        let inner = bench.host(Hosting::default()).await?;
-        let (_outer, page) = framed(&bench, &inner).await?;
-        says_missing(&page, "no-module").await
+    run_parallel(|fixture| async move {
+        let inner = fixture.serve(Hosting::default()).await?;
+        let (_outer, page) = open_in_sandboxed_frame(&fixture, &inner).await?;
+        wait_for_startup_error(&page, "no-module").await
     })
     .await
 }
 
 #[tokio::test]
 async fn missing_webassembly_or_workers_shows_error() -> Result<()> {
-    run_parallel(|bench| async move {
-        let session = bench.browser(&Options::default()).await?;
+    run_parallel(|fixture| async move {
+        let session = fixture.browser(&Options::default()).await?;
         for (name, failure) in [("WebAssembly", "no-wasm"), ("Worker", "no-worker")] {
             let prelude = Some(format!("delete globalThis.{name};"));
-            let server = bench
-                .host(Hosting {
+            let server = fixture
+                .serve(Hosting {
                     prelude,
                     ..Hosting::default()
                 })
                 .await?;
             let page = Page::new(session.clone(), &server.url("/"));
             page.session.driver.goto(page.url.as_str()).await?;
-            says_missing(&page, failure).await?;
+            wait_for_startup_error(&page, failure).await?;
         }
         Ok(())
     })
@@ -158,13 +158,13 @@ const WATCH_LOCKS: &str = "
 
 #[tokio::test]
 async fn takeover_stops_first_tabs_stores_before_starting() -> Result<()> {
-    run_parallel(|bench| async move {
-        let first = bench.live_page("").await?;
-        works(&first).await?;
-        let locks = storage_name(&bench.cluster("c"));
+    run_parallel(|fixture| async move {
+        let first = fixture.live_page("").await?;
+        check_put_and_get(&first).await?;
+        let lock_prefix = storage_name(&fixture.cluster("c"));
         let held = "return (await navigator.locks.query()).held
             .filter((lock) => lock.name.startsWith(a[0] + '/')).map((lock) => lock.clientId)";
-        let before: Vec<String> = first.task(held, &[json!(locks)]).await?;
+        let before: Vec<String> = first.task(held, &[json!(lock_prefix)]).await?;
         ensure!(
             before.len() == 5,
             "the first tab's stores hold {} locks",
@@ -172,39 +172,39 @@ async fn takeover_stops_first_tabs_stores_before_starting() -> Result<()> {
         );
 
         let driver = &first.session.driver;
-        let (tab, other) = (driver.window().await?, driver.new_tab().await?);
-        driver.switch_to_window(other.clone()).await?;
+        let (first_tab, second_tab) = (driver.window().await?, driver.new_tab().await?);
+        driver.switch_to_window(second_tab.clone()).await?;
         let second = first.clone();
         driver.goto(second.url.as_str()).await?;
-        second.phase("elsewhere").await?;
+        second.wait_for_phase("elsewhere").await?;
         ensure!(
-            second.shows(&by("blocking-screen")).await?,
-            "nothing says that it is open elsewhere"
+            second.is_visible(&by("blocking-screen")).await?,
+            "the second tab shows no blocking screen"
         );
-        let _: serde_json::Value = second.script(WATCH_LOCKS, &[json!(locks)]).await?;
+        let _: serde_json::Value = second.script(WATCH_LOCKS, &[json!(lock_prefix)]).await?;
         second.click(&by("take-over")).await?;
-        second.opened().await?;
-        works(&second).await?;
+        second.wait_until_open().await?;
+        check_put_and_get(&second).await?;
         let samples = "window.e2eOver = true; return window.e2eSamples";
         let samples: Vec<Vec<String>> = second.script(samples, &[]).await?;
-        let old = |client: &String| before.contains(client);
-        let both = samples
+        let is_first_tab = |client: &String| before.contains(client);
+        let overlap = samples
             .iter()
-            .find(|held| held.iter().any(old) && !held.iter().all(old));
+            .find(|held| held.iter().any(is_first_tab) && !held.iter().all(is_first_tab));
         ensure!(
-            both.is_none(),
-            "stores of both tabs held locks at once: {both:?}"
+            overlap.is_none(),
+            "stores of both tabs held locks at once: {overlap:?}"
         );
         ensure!(
-            samples.iter().any(|held| held.iter().all(old)),
-            "nothing was watched"
+            samples.iter().any(|held| held.iter().all(is_first_tab)),
+            "no sample was taken before the takeover"
         );
 
-        driver.switch_to_window(tab).await?;
-        first.phase("taken-over").await?;
+        driver.switch_to_window(first_tab).await?;
+        first.wait_for_phase("taken-over").await?;
         ensure!(
-            first.shows(&by("blocking-screen")).await?,
-            "nothing says that it was taken over"
+            first.is_visible(&by("blocking-screen")).await?,
+            "the first tab shows no blocking screen"
         );
         Ok(())
     })
@@ -213,8 +213,8 @@ async fn takeover_stops_first_tabs_stores_before_starting() -> Result<()> {
 
 #[tokio::test]
 async fn store_panic_shows_as_crash_with_message() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.live_page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.live_page("").await?;
         let store = page.leader().await?.id;
         page.put("kept", "1").await?;
         page.hook(Hook::PanicStore { store }).await?;
@@ -230,9 +230,9 @@ async fn store_panic_shows_as_crash_with_message() -> Result<()> {
                 }
             })
             .await?;
-        ensure!(!message.trim().is_empty(), "a panic without a message");
+        ensure!(!message.trim().is_empty(), "the panic message is empty");
         let card = by("store").with("store", &store.get().to_string());
-        page.data_is(&card, "life", "stopped").await?;
+        page.wait_for_data(&card, "life", "stopped").await?;
         let notice = page.text(&by("notice")).await?;
         for part in message.lines() {
             ensure!(
@@ -250,17 +250,17 @@ async fn store_panic_shows_as_crash_with_message() -> Result<()> {
 
 #[tokio::test]
 async fn conductor_panic_is_reported_and_disks_survive() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.live_page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.live_page("").await?;
         page.leader().await?;
         page.put("kept", "1").await?;
         let before = page.frame().await?.event.segment;
         page.hook(Hook::PanicConductor).await?;
-        page.phase("died").await?;
+        page.wait_for_phase("died").await?;
         page.text(&by("blocked-message")).await?;
         page.click(&by("restart")).await?;
-        page.opened().await?;
-        let after = page.frame_with("the conductor runs again", |frame| {
+        page.wait_until_open().await?;
+        let after = page.frame_with("the conductor has restarted", |frame| {
             (frame.event.segment > before).then_some(frame.event.segment)
         });
         ensure!(after.await? == before + 1);
@@ -272,8 +272,8 @@ async fn conductor_panic_is_reported_and_disks_survive() -> Result<()> {
     .await
 }
 
-/// The violations of the policy that the browser reported.
-async fn breaches(page: &Page, server: &Server) -> Result<()> {
+/// Checks that the browser reported no violations of the content security policy.
+async fn check_no_csp_violations(page: &Page, server: &Server) -> Result<()> {
     // When this request is answered, all earlier reports have arrived.
     let _: u16 = page
         .task("return (await fetch('./boot.js')).status", &[])
@@ -281,32 +281,32 @@ async fn breaches(page: &Page, server: &Server) -> Result<()> {
     let reports = server
         .requests()
         .into_iter()
-        .filter(|request| request.path == REPORTS);
+        .filter(|request| request.path == CSP_REPORT_PATH);
     let reports = reports.count();
     ensure!(
         reports == 0,
-        "{reports} breaches of the policy; the console names them"
+        "{reports} CSP violations; see the browser console"
     );
     Ok(())
 }
 
 #[tokio::test]
 async fn page_runs_under_strict_csp_without_external_requests() -> Result<()> {
-    run_parallel(|bench| async move {
-        let session = bench.browser(&Options::default()).await?;
-        for policy in [STRICT, NOTHING_FROM_OUTSIDE] {
+    run_parallel(|fixture| async move {
+        let session = fixture.browser(&Options::default()).await?;
+        for policy in [STRICT_CSP, SAME_ORIGIN_CSP] {
             let hosting = Hosting {
                 policy: Some(policy.to_owned()),
                 ..Hosting::default()
             };
-            let server = bench.host(hosting).await?;
+            let server = fixture.serve(hosting).await?;
             let url = server.url(&format!(
                 "/?hooks=1&cluster={}{ONE_REGION}",
-                bench.cluster("c")
+                fixture.cluster("c")
             ));
             let page = Page::new(session.clone(), &url);
             page.open().await?;
-            works(&page).await?;
+            check_put_and_get(&page).await?;
             for id in [
                 "tab-raft",
                 "tab-log",
@@ -317,48 +317,49 @@ async fn page_runs_under_strict_csp_without_external_requests() -> Result<()> {
                 page.click(&by("store").with("store", "1")).await?;
                 page.click(&by(id)).await?;
             }
-            breaches(&page, &server).await?;
+            check_no_csp_violations(&page, &server).await?;
             let names = "return performance.getEntriesByType('resource').map((e) => e.name)";
             let names: Vec<String> = page.script(names, &[]).await?;
-            let own = |name: &&String| name.starts_with(&server.url("/")) || is_local(name);
-            let foreign: Vec<_> = names.iter().filter(|name| !own(name)).collect();
-            ensure!(foreign.is_empty(), "asked for {foreign:?}");
+            let is_own =
+                |name: &&String| name.starts_with(&server.url("/")) || is_blob_or_data_url(name);
+            let external: Vec<_> = names.iter().filter(|name| !is_own(name)).collect();
+            ensure!(external.is_empty(), "external requests: {external:?}");
             let missing = server
                 .requests()
                 .into_iter()
                 .find(|request| request.status != 200);
-            ensure!(
-                missing.is_none(),
-                "asked for what is not there: {missing:?}"
-            );
+            ensure!(missing.is_none(), "a request failed: {missing:?}");
         }
         Ok(())
     })
     .await
 }
 
-fn is_local(name: &str) -> bool {
+fn is_blob_or_data_url(name: &str) -> bool {
     name.starts_with("blob:") || name.starts_with("data:")
 }
 
 #[tokio::test]
 async fn page_runs_from_subpath() -> Result<()> {
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         let path = format!(
             "{SUB_PATH}?hooks=1&cluster={}{ONE_REGION}",
-            bench.cluster("c")
+            fixture.cluster("c")
         );
         let page = Page::new(
-            bench.browser(&Options::default()).await?,
-            &bench.server.url(&path),
+            fixture.browser(&Options::default()).await?,
+            &fixture.server.url(&path),
         );
         page.open().await?;
-        works(&page).await?;
-        let above =
-            bench.server.requests().into_iter().find(|request| {
+        check_put_and_get(&page).await?;
+        let outside =
+            fixture.server.requests().into_iter().find(|request| {
                 !request.path.starts_with(SUB_PATH) && request.path != "/favicon.ico"
             });
-        ensure!(above.is_none(), "asked above its own path: {above:?}");
+        ensure!(
+            outside.is_none(),
+            "request outside the subpath: {outside:?}"
+        );
         Ok(())
     })
     .await
@@ -366,17 +367,17 @@ async fn page_runs_from_subpath() -> Result<()> {
 
 #[tokio::test]
 async fn invalid_url_shows_error() -> Result<()> {
-    run_parallel(|bench| async move {
-        let session = bench.browser(&Options::default()).await?;
-        let page = Page::new(session, &bench.server.url("/?hooks=1&stores=11"));
+    run_parallel(|fixture| async move {
+        let session = fixture.browser(&Options::default()).await?;
+        let page = Page::new(session, &fixture.server.url("/?hooks=1&stores=11"));
         page.session.driver.goto(page.url.as_str()).await?;
-        page.phase("bad-url").await?;
+        page.wait_for_phase("bad-url").await?;
         let blocking_screen: Selector = by("blocking-screen");
         let text = page
             .text(&blocking_screen)
             .await
-            .context("no card says what is wrong")?;
-        ensure!(text.contains("stores"), "the card says {text:?}");
+            .context("no error is shown")?;
+        ensure!(text.contains("stores"), "unexpected error: {text:?}");
         Ok(())
     })
     .await

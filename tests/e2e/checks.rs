@@ -5,7 +5,7 @@ use std::time::Duration;
 use anyhow::{Context, Result, ensure};
 use protocol::{Hook, ReplayError, ReplayJob, ReplayMoment, Run};
 use serde::Deserialize;
-use tests::harness::{Fixture, Page, by, run_exclusive, run_parallel, say, until};
+use tests::harness::{Fixture, Page, by, log_line, run_exclusive, run_parallel, until};
 use thirtyfour::{By, components::SelectElement};
 use types::action::Action;
 use types::frame::{Frame, StoreFrame};
@@ -15,25 +15,25 @@ use types::verdict::{HistoryVerdict, Invariant};
 use types::workload::Workload;
 
 /// An injected bug must be reported within this time.
-const NAMED: Duration = Duration::from_secs(60);
+const DETECTION_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// An attribute of a verdict's panel.
 #[derive(Debug, Deserialize)]
-struct Field {
+struct VerdictField {
     field: String,
     value: String,
 }
 
-async fn field(page: &Page, name: &str) -> Result<String> {
-    let fields: Vec<Field> = page.data(&by("verdict").descendants("field")).await?;
+async fn verdict_field(page: &Page, name: &str) -> Result<String> {
+    let fields: Vec<VerdictField> = page.data(&by("verdict").descendants("field")).await?;
     let found = fields.into_iter().find(|field| field.field == name);
     Ok(found
-        .with_context(|| format!("no {name} on the card"))?
+        .with_context(|| format!("the verdict has no field {name}"))?
         .value)
 }
 
-/// Injects a bug into a store through its menu, like a user.
-async fn choose_rules(page: &Page, store: StoreId, rule: &str) -> Result<()> {
+/// Injects a bug into a store through its menu, like a user. An empty `rule` removes the bug.
+async fn inject_bug(page: &Page, store: StoreId, rule: &str) -> Result<()> {
     let store_card = by("store").with("store", &store.get().to_string());
     page.open_menu(&store_card, &store.to_string()).await?;
     let list = page.find(&by("menu-rules")).await?;
@@ -42,9 +42,9 @@ async fn choose_rules(page: &Page, store: StoreId, rule: &str) -> Result<()> {
         .await?
         .select_by_value(rule)
         .await?;
-    let what = format!("{store} decides by {rule:?}");
+    let what = format!("{store} uses the rule {rule:?}");
     page.frame_with(&what, |frame| {
-        let found = frame.stores.iter().find(|one| one.id == store)?;
+        let found = frame.stores.iter().find(|other| other.id == store)?;
         (found.rules_in_force.as_deref().unwrap_or_default() == rule).then_some(())
     })
     .await
@@ -52,29 +52,29 @@ async fn choose_rules(page: &Page, store: StoreId, rule: &str) -> Result<()> {
 
 /// Partitions the leader and one follower from the other two stores, then writes through the
 /// leader.
-async fn write_on_one_half(page: &Page, leader: &StoreFrame) -> Result<()> {
+async fn write_without_quorum(page: &Page, leader: &StoreFrame) -> Result<()> {
     page.put("before", "1").await?;
     let others: Vec<StoreId> = (1..=4)
         .map(StoreId::new)
         .filter(|store| *store != leader.id)
         .collect();
-    page.cut(&[vec![leader.id, others[0]], others[1..].to_vec()])
+    page.partition(&[vec![leader.id, others[0]], others[1..].to_vec()])
         .await?;
     let put = Command::put("half", "2");
     page.submit(put, Some(leader.id)).await.map(drop)
 }
 
-async fn four(bench: &Fixture) -> Result<(Page, StoreFrame)> {
-    let page = bench.page("&stores=4").await?;
+async fn open_four_stores(fixture: &Fixture) -> Result<(Page, StoreFrame)> {
+    let page = fixture.page("&stores=4").await?;
     let leader = page.leader().await?;
     Ok((page, leader))
 }
 
 #[tokio::test]
 async fn violation_reports_invariant_store_and_event() -> Result<()> {
-    run_parallel(|bench| async move {
-        let (page, leader) = four(&bench).await?;
-        choose_rules(&page, leader.id, "half_commits").await?;
+    run_parallel(|fixture| async move {
+        let (page, leader) = open_four_stores(&fixture).await?;
+        inject_bug(&page, leader.id, "half_commits").await?;
         let store_card = by("store").with("store", &leader.id.get().to_string());
         page.find(
             &store_card
@@ -83,29 +83,29 @@ async fn violation_reports_invariant_store_and_event() -> Result<()> {
                 .with("rule", "half_commits"),
         )
         .await?;
-        write_on_one_half(&page, &leader).await?;
-        let begun = std::time::Instant::now();
+        write_without_quorum(&page, &leader).await?;
+        let started = std::time::Instant::now();
         let card = by("verdict").with("kind", "invariant");
-        page.find_within(&card, NAMED).await?;
-        say(&format!(
-            "named after {:.1} s",
-            begun.elapsed().as_secs_f32()
+        page.find_within(&card, DETECTION_TIMEOUT).await?;
+        log_line(&format!(
+            "detected after {:.1} s",
+            started.elapsed().as_secs_f32()
         ));
-        ensure!(field(&page, "invariant").await? == "R6");
-        ensure!(field(&page, "store").await? == leader.id.to_string());
+        ensure!(verdict_field(&page, "invariant").await? == "R6");
+        ensure!(verdict_field(&page, "store").await? == leader.id.to_string());
         let frame = page.pause().await?;
-        let broken = frame.checks.broken.context("the frame does not say so")?;
+        let broken = frame.checks.broken.context("no violation in the frame")?;
         ensure!(broken.invariant == Invariant::CommittedOnQuorum);
         ensure!(broken.store == leader.id);
-        ensure!(field(&page, "event").await? == broken.moment.event.to_string());
+        ensure!(verdict_field(&page, "event").await? == broken.moment.event.to_string());
         ensure!(
             broken.moment.event <= frame.event && broken.moment.at == frame.now,
-            "time went on from {:?} to {} at {}",
+            "time advanced from {:?} to {} at {}",
             broken.moment,
             frame.event,
             frame.now
         );
-        page.data_is(&by("check-invariants"), "state", "broken")
+        page.wait_for_data(&by("check-invariants"), "state", "broken")
             .await?;
         // After selecting a store, the user can still see why no store responds.
         page.click(&store_card).await?;
@@ -113,11 +113,11 @@ async fn violation_reports_invariant_store_and_event() -> Result<()> {
         page.click(&by("banner-stopped").inside("banner-why"))
             .await?;
         page.click(&by("verdict-go-on")).await?;
-        page.frame_with("time passes again", |later| {
+        page.frame_with("the simulation resumes", |later| {
             (later.event > frame.event && later.checks.broken == Some(broken)).then_some(())
         })
         .await?;
-        ensure!(page.shows(&card).await?, "the verdict is gone");
+        ensure!(page.is_visible(&card).await?, "the verdict disappeared");
         page.click(&by("verdict-close")).await?;
         page.find(&by("inspector")).await?;
         page.click(&by("check-invariants")).await?;
@@ -129,11 +129,11 @@ async fn violation_reports_invariant_store_and_event() -> Result<()> {
 
 #[tokio::test]
 async fn replica_ignoring_snapshot_is_reported_as_stalled() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("").await?;
         let leader = page.leader().await?.id;
         let store = StoreId::new(if leader == StoreId::new(4) { 5 } else { 4 });
-        choose_rules(&page, store, "snapshot_ignored").await?;
+        inject_bug(&page, store, "snapshot_ignored").await?;
         page.act(Action::Crash { store }).await?;
         page.put("one", "1").await?;
         page.put("two", "2").await?;
@@ -146,16 +146,16 @@ async fn replica_ignoring_snapshot_is_reported_as_stalled() -> Result<()> {
         };
         page.act(compact).await?;
         page.frame_with("the leader lacks entries that the store needs", |frame| {
-            let of = |id| frame.stores.iter().find(|store| store.id == id);
-            (of(leader)?.truncated.index > of(store)?.last.index).then_some(())
+            let find_store = |id| frame.stores.iter().find(|store| store.id == id);
+            (find_store(leader)?.truncated.index > find_store(store)?.last.index).then_some(())
         })
         .await?;
         page.act(Action::Start { store }).await?;
         let chip = by("check-progress");
-        page.find_within(&chip, NAMED).await?;
-        page.data_is(&chip, "state", "snapshot").await?;
+        page.find_within(&chip, DETECTION_TIMEOUT).await?;
+        page.wait_for_data(&chip, "state", "snapshot").await?;
         let title = page.find(&chip).await?.attr("title").await?;
-        let title = title.context("the chip explains nothing")?;
+        let title = title.context("the chip has no tooltip")?;
         ensure!(
             title.contains(&format!("{region} on {store} has waited")),
             "{title}"
@@ -167,27 +167,27 @@ async fn replica_ignoring_snapshot_is_reported_as_stalled() -> Result<()> {
 
 #[tokio::test]
 async fn same_faults_without_bug_report_no_violation() -> Result<()> {
-    run_parallel(|bench| async move {
-        let (page, leader) = four(&bench).await?;
-        choose_rules(&page, leader.id, "half_commits").await?;
-        choose_rules(&page, leader.id, "").await?;
-        write_on_one_half(&page, &leader).await?;
+    run_parallel(|fixture| async move {
+        let (page, leader) = open_four_stores(&fixture).await?;
+        inject_bug(&page, leader.id, "half_commits").await?;
+        inject_bug(&page, leader.id, "").await?;
+        write_without_quorum(&page, &leader).await?;
         page.run(Run::Speed(5_000)).await?;
-        let after = page.frame().await?.now.plus(5_000_000);
+        let deadline = page.frame().await?.now.plus(5_000_000);
         let later = page
             .frame_with("five seconds pass", |frame| {
-                (frame.now >= after).then(|| frame.clone())
+                (frame.now >= deadline).then(|| frame.clone())
             })
             .await?;
         ensure!(later.checks.broken.is_none(), "{:?}", later.checks.broken);
         ensure!(
             later.checks.checked > 100,
-            "only {} seen",
+            "only {} checked",
             later.checks.checked
         );
-        page.data_is(&by("check-invariants"), "state", "hold")
+        page.wait_for_data(&by("check-invariants"), "state", "hold")
             .await?;
-        ensure!(!page.shows(&by("verdict")).await?);
+        ensure!(!page.is_visible(&by("verdict")).await?);
         Ok(())
     })
     .await
@@ -195,8 +195,8 @@ async fn same_faults_without_bug_report_no_violation() -> Result<()> {
 
 #[tokio::test]
 async fn reloads_and_crashes_report_no_violation() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.live_page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.live_page("").await?;
         for round in 0..2 {
             let leader = page.leader().await?;
             page.put("key", &round.to_string()).await?;
@@ -207,7 +207,7 @@ async fn reloads_and_crashes_report_no_violation() -> Result<()> {
             ensure!(page.get("key").await? == Some(round.to_string()));
             let checks = page.frame().await?.checks;
             ensure!(checks.broken.is_none(), "{:?}", checks.broken);
-            ensure!(checks.checked > 50, "only {} seen", checks.checked);
+            ensure!(checks.checked > 50, "only {} checked", checks.checked);
             page.open().await?;
         }
         Ok(())
@@ -215,8 +215,8 @@ async fn reloads_and_crashes_report_no_violation() -> Result<()> {
     .await
 }
 
-async fn wait_for_check(page: &Page, operations: u64) -> Result<Frame> {
-    page.frame_with("the history is judged", |frame| {
+async fn wait_for_history_check(page: &Page, operations: u64) -> Result<Frame> {
+    page.frame_with("the history is checked", |frame| {
         let history = &frame.checks.history;
         (history.checked >= operations && history.behind == 0).then(|| frame.clone())
     })
@@ -225,24 +225,25 @@ async fn wait_for_check(page: &Page, operations: u64) -> Result<Frame> {
 
 #[tokio::test]
 async fn client_history_is_checked_across_worker_restarts() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.live_page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.live_page("").await?;
         page.leader().await?;
         page.put("key", "1").await?;
         ensure!(page.get("key").await?.as_deref() == Some("1"));
-        let frame = wait_for_check(&page, 2).await?;
+        let frame = wait_for_history_check(&page, 2).await?;
         ensure!(frame.checks.history.verdict == HistoryVerdict::Linearizable);
-        page.data_is(&by("check-history"), "state", "yes").await?;
+        page.wait_for_data(&by("check-history"), "state", "yes")
+            .await?;
         page.end_replay().await?;
         page.put("key", "2").await?;
         ensure!(page.get("key").await?.as_deref() == Some("2"));
-        let frame = wait_for_check(&page, 4).await?;
+        let frame = wait_for_history_check(&page, 4).await?;
         ensure!(frame.checks.history.verdict == HistoryVerdict::Linearizable);
         // A key from before the reload has a value that no recorded operation wrote.
         page.open().await?;
         page.leader().await?;
         ensure!(page.get("key").await?.as_deref() == Some("2"));
-        let frame = wait_for_check(&page, 1).await?;
+        let frame = wait_for_history_check(&page, 1).await?;
         ensure!(frame.checks.history.verdict == HistoryVerdict::Linearizable);
         Ok(())
     })
@@ -251,8 +252,8 @@ async fn client_history_is_checked_across_worker_restarts() -> Result<()> {
 
 #[tokio::test]
 async fn new_replay_worker_resumes_long_history() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("").await?;
         page.leader().await?;
         let workload = Workload {
             per_second: 200,
@@ -263,13 +264,14 @@ async fn new_replay_worker_resumes_long_history() -> Result<()> {
         page.act(Action::Workload(Some(workload))).await?;
         page.run(Run::Speed(5_000)).await?;
         // By now the checker state has been saved, and the conductor has dropped the first events.
-        let before = |frame: &Frame| (frame.checks.history.checked >= 1_100).then_some(());
-        page.frame_with("the history is long", before).await?;
+        let is_long = |frame: &Frame| (frame.checks.history.checked >= 1_100).then_some(());
+        page.frame_with("1,100 operations are checked", is_long)
+            .await?;
         page.end_replay().await?;
         page.act(Action::Workload(None)).await?;
         page.put("the last", "write").await?;
         let done = page.frame().await?.load.done;
-        let frame = wait_for_check(&page, done + 1).await?;
+        let frame = wait_for_history_check(&page, done + 1).await?;
         ensure!(frame.checks.history.verdict == HistoryVerdict::Linearizable);
         Ok(())
     })
@@ -278,11 +280,11 @@ async fn new_replay_worker_resumes_long_history() -> Result<()> {
 
 #[tokio::test]
 async fn replay_worker_reproduces_live_hashes() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.live_page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.live_page("").await?;
         let leader = page.leader().await?;
         page.put("key", "1").await?;
-        choose_rules(&page, leader.id, "half_commits").await?;
+        inject_bug(&page, leader.id, "half_commits").await?;
         page.crash(leader.id).await?;
         page.leader().await?;
         let (store, name) = (leader.id, None);
@@ -304,18 +306,18 @@ async fn replay_worker_reproduces_live_hashes() -> Result<()> {
             let replayed = page.replay(ReplayJob::Replay(moment)).await??;
             let found = replayed.hashes.as_ref();
             ensure!(found == Some(hashes), "{replayed:?}, live {hashes:?}");
-            let frame = replayed.frame.context("no frame of the moment")?;
+            let frame = replayed.frame.context("the replay returned no frame")?;
             ensure!(frame.event == hashes.event && frame.run_hash == hashes.run);
         }
-        let nowhere = ReplayMoment {
+        let unknown = ReplayMoment {
             event: types::event::EventId { segment: 9, seq: 9 },
             now: None,
         };
-        let refused = page.replay(ReplayJob::Replay(nowhere)).await?;
-        let event = nowhere.event;
+        let result = page.replay(ReplayJob::Replay(unknown)).await?;
+        let event = unknown.event;
         ensure!(
-            refused == Err(ReplayError::NoSuchEvent { event }),
-            "{refused:?}"
+            result == Err(ReplayError::NoSuchEvent { event }),
+            "{result:?}"
         );
         Ok(())
     })
@@ -324,8 +326,8 @@ async fn replay_worker_reproduces_live_hashes() -> Result<()> {
 
 #[tokio::test]
 async fn killing_replay_worker_does_not_affect_cluster() -> Result<()> {
-    run_exclusive(|bench| async move {
-        let page = bench.live_page("").await?;
+    run_exclusive(|fixture| async move {
+        let page = fixture.live_page("").await?;
         page.leader().await?;
         page.put("key", "1").await?;
         for panics in [false, true] {
@@ -336,16 +338,19 @@ async fn killing_replay_worker_does_not_affect_cluster() -> Result<()> {
             }
             let event = page.frame().await?.event;
             let moment = ReplayMoment { event, now: None };
-            let begun = page.begin_replay(ReplayJob::Replay(moment)).await?;
+            let job = page.start_replay(ReplayJob::Replay(moment)).await?;
             if !panics {
-                page.frame_with("the cluster goes on beside a busy replay", |frame| {
+                page.frame_with("the cluster advances during a replay", |frame| {
                     (frame.event.seq > event.seq + 20).then_some(())
                 })
                 .await?;
                 page.end_replay().await?;
             }
-            let ended = page.replay_result(&begun).await?;
-            ensure!(matches!(ended, Err(ReplayError::Ended { .. })), "{ended:?}");
+            let result = page.replay_result(&job).await?;
+            ensure!(
+                matches!(result, Err(ReplayError::Ended { .. })),
+                "{result:?}"
+            );
             page.put("key", "2").await?;
             page.pause().await?;
             let hashes = page.hashes().await?;
@@ -360,7 +365,7 @@ async fn killing_replay_worker_does_not_affect_cluster() -> Result<()> {
             ensure!(checks.broken.is_none());
             page.play().await?;
         }
-        let what = "nothing of a replay's end is told to a person";
+        let what = "no notification is shown";
         until(what, Duration::from_secs(5), || async {
             let notices = page.session.driver.find_all(By::Css(".toast")).await?;
             Ok(notices.is_empty().then_some(()))

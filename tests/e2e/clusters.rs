@@ -13,62 +13,64 @@ use types::frame::StoreFrame;
 use crate::rows::press;
 
 /// Opens another tab in the same browser and switches to it.
-async fn tab(page: &Page, address: &str) -> Result<Page> {
+async fn open_tab(page: &Page, url: &str) -> Result<Page> {
     let driver = &page.session.driver;
     let window = driver.new_tab().await?;
     driver.switch_to_window(window).await?;
-    let page = Page::new(page.session.clone(), address);
+    let page = Page::new(page.session.clone(), url);
     page.open().await?;
     Ok(page)
 }
 
 /// The page URL. Firefox returns `None` during navigation.
-async fn url(page: &Page) -> Result<Option<String>> {
+async fn current_url(page: &Page) -> Result<Option<String>> {
     page.script("return location.href", &[]).await
 }
 
 /// Branches from the shown moment and returns the URL of the new cluster.
-async fn branch(page: &Page) -> Result<String> {
-    let before = url(page).await?;
+async fn create_branch(page: &Page) -> Result<String> {
+    let before = current_url(page).await?;
     page.click(&by("past-branch")).await?;
-    until("the page leaves its cluster", TIMEOUT, || async {
-        Ok(url(page).await?.filter(|now| Some(now) != before.as_ref()))
+    until("the URL changes", TIMEOUT, || async {
+        Ok(current_url(page)
+            .await?
+            .filter(|after| Some(after) != before.as_ref()))
     })
     .await
 }
 
 #[tokio::test]
 async fn branching_tabs_get_separate_clusters() -> Result<()> {
-    run_parallel(|bench| async move {
-        let first = bench.live_page("&scenario=election").await?;
+    run_parallel(|fixture| async move {
+        let first = fixture.live_page("&scenario=election").await?;
         let driver = &first.session.driver;
-        let window = driver.window().await?;
+        let first_window = driver.window().await?;
         first.find(&by("past-branch")).await?;
         // Open this tab before the first one branches.
-        let scene = first.url.replace("cluster=c", "cluster=d");
-        let second = tab(&first, &scene).await?;
+        let scene_url = first.url.replace("cluster=c", "cluster=d");
+        let second = open_tab(&first, &scene_url).await?;
         second.find(&by("past-branch")).await?;
-        let other = driver.window().await?;
-        driver.switch_to_window(window.clone()).await?;
-        let at = branch(&first).await?;
-        first.opened().await?;
+        let second_window = driver.window().await?;
+        driver.switch_to_window(first_window.clone()).await?;
+        let first_url = create_branch(&first).await?;
+        first.wait_until_open().await?;
         first.leader().await?;
         first.put("kept", "1").await?;
-        driver.switch_to_window(other.clone()).await?;
-        let beside = branch(&second).await?;
-        driver.switch_to_window(window).await?;
+        driver.switch_to_window(second_window.clone()).await?;
+        let second_url = create_branch(&second).await?;
+        driver.switch_to_window(first_window).await?;
         // The branch replays its recording.
-        driver.goto(at.as_str()).await?;
-        first.opened().await?;
+        driver.goto(first_url.as_str()).await?;
+        first.wait_until_open().await?;
         first.leader().await?;
         let kept = first.get("kept").await?;
         ensure!(
             kept.as_deref() == Some("1"),
             "an acknowledged key reads {kept:?}"
         );
-        ensure!(at != beside, "both tabs are at {at}");
-        driver.switch_to_window(other).await?;
-        second.opened().await?;
+        ensure!(first_url != second_url, "both tabs are at {first_url}");
+        driver.switch_to_window(second_window).await?;
+        second.wait_until_open().await?;
         second.leader().await.map(drop)
     })
     .await
@@ -76,24 +78,24 @@ async fn branching_tabs_get_separate_clusters() -> Result<()> {
 
 #[tokio::test]
 async fn branch_keeps_leader_term_and_log_across_reload() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.live_page("&stores=3").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.live_page("&stores=3").await?;
         page.put("before", "1").await?;
         let leader = page.leader().await?;
         page.put("left", "2").await?;
         press(&page, ",").await?;
-        page.data_is(&by("past"), "moving", "false").await?;
-        let at = branch(&page).await?;
+        page.wait_for_data(&by("past"), "moving", "false").await?;
+        let branch_url = create_branch(&page).await?;
         for key in ["after", "later"] {
-            page.opened().await?;
+            page.wait_until_open().await?;
             page.put(key, "3").await?;
-            let now = page.leader().await?;
-            let life = |store: &StoreFrame| (store.id, store.term, store.incarnation);
-            ensure!(life(&now) == life(&leader), "{now:?}");
+            let current = page.leader().await?;
+            let identity = |store: &StoreFrame| (store.id, store.term, store.incarnation);
+            ensure!(identity(&current) == identity(&leader), "{current:?}");
             page.get(key).await?;
-            page.session.driver.goto(at.as_str()).await?;
+            page.session.driver.goto(branch_url.as_str()).await?;
         }
-        page.opened().await?;
+        page.wait_until_open().await?;
         for key in ["before", "after", "later"] {
             ensure!(page.get(key).await?.is_some(), "{key} is lost");
         }
@@ -103,43 +105,43 @@ async fn branch_keeps_leader_term_and_log_across_reload() -> Result<()> {
 }
 
 /// Writes a newer segment to the cluster database `a[0]`, as another tab would.
-const CONTINUE_ELSEWHERE: &str = "
-    const database = await new Promise((done, fail) => {
+const WRITE_NEWER_SEGMENT: &str = "
+    const database = await new Promise((resolve, reject) => {
         const request = indexedDB.open(a[0]);
-        request.onsuccess = () => done(request.result);
-        request.onerror = () => fail(request.error);
+        request.onsuccess = () => resolve(request.result);
+        request.onerror = () => reject(request.error);
     });
     const transaction = database.transaction('cluster', 'readwrite');
     transaction.objectStore('cluster').put({ segment: 99, bytes: new Uint8Array(1) }, 'saved');
-    await new Promise((done) => { transaction.oncomplete = done; });
+    await new Promise((resolve) => { transaction.oncomplete = resolve; });
     database.close();";
 
 /// The segment that is saved in the database `a[0]` of a cluster.
-const SAVED_SEGMENT: &str = "
-    const database = await new Promise((done, fail) => {
+const READ_SAVED_SEGMENT: &str = "
+    const database = await new Promise((resolve, reject) => {
         const request = indexedDB.open(a[0]);
-        request.onsuccess = () => done(request.result);
-        request.onerror = () => fail(request.error);
+        request.onsuccess = () => resolve(request.result);
+        request.onerror = () => reject(request.error);
     });
     const table = database.transaction('cluster').objectStore('cluster');
-    const row = await new Promise((done) => {
-        table.get('saved').onsuccess = (event) => done(event.target.result);
+    const row = await new Promise((resolve) => {
+        table.get('saved').onsuccess = (event) => resolve(event.target.result);
     });
     database.close();
     return row.segment;";
 
 #[tokio::test]
 async fn stale_tab_does_not_overwrite_cluster() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.live_page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.live_page("").await?;
         page.leader().await?;
-        let database = [json!(storage_name(&bench.cluster("c")))];
-        let _: Value = page.task(CONTINUE_ELSEWHERE, &database).await?;
+        let database = [json!(storage_name(&fixture.cluster("c")))];
+        let _: Value = page.task(WRITE_NEWER_SEGMENT, &database).await?;
         // Every action is saved at once.
         page.put("late", "1").await?;
         page.put("later", "2").await?;
         page.find(&by("notice").with("notice", "Unsaved")).await?;
-        let segment: u32 = page.task(SAVED_SEGMENT, &database).await?;
+        let segment: u32 = page.task(READ_SAVED_SEGMENT, &database).await?;
         ensure!(segment == 99, "segment {segment} is saved");
         Ok(())
     })
@@ -147,7 +149,7 @@ async fn stale_tab_does_not_overwrite_cluster() -> Result<()> {
 }
 
 /// Makes every write in a worker fail as if browser storage were full.
-pub(crate) const FULL: &str = "
+pub(crate) const SIMULATE_FULL_STORAGE: &str = "
     const { put } = IDBObjectStore.prototype;
     IDBObjectStore.prototype.put = function (...row) {
         const { transaction } = this;
@@ -159,13 +161,13 @@ pub(crate) const FULL: &str = "
 
 #[tokio::test]
 async fn full_storage_allows_reads_and_exports() -> Result<()> {
-    run_parallel(|bench| async move {
-        let server = bench.host(Hosting::default()).await?;
+    run_parallel(|fixture| async move {
+        let server = fixture.serve(Hosting::default()).await?;
         let page_url = |cluster: &str| {
             let query = format!("/?hooks=1&cluster={cluster}{ONE_REGION}");
             server.url(&query)
         };
-        let session = bench.browser(&Options::default()).await?;
+        let session = fixture.browser(&Options::default()).await?;
         let other = Page::new(session.clone(), &page_url("other"));
         other.open().await?;
         let page = Page::new(session, &page_url("mine"));
@@ -176,39 +178,37 @@ async fn full_storage_allows_reads_and_exports() -> Result<()> {
         let worker: String = page
             .task("return (await fetch('worker.js')).text()", &[])
             .await?;
-        let full = format!("{FULL}{worker}").into_bytes();
-        server.change(Hosting {
+        let full = format!("{SIMULATE_FULL_STORAGE}{worker}").into_bytes();
+        server.reconfigure(Hosting {
             pages: BTreeMap::from([("/worker.js".to_owned(), full)]),
             ..Hosting::default()
         });
         page.open().await?;
         let text = page.text(&by("banner-memory")).await?;
-        ensure!(text.contains("storage is full"), "it says {text:?}");
+        ensure!(text.contains("storage is full"), "banner: {text:?}");
         page.leader().await?;
         ensure!(page.get("kept").await?.as_deref() == Some("1"));
         let disks = page.disks().await?;
         ensure!(disks.iter().all(|(_, disk)| !disk.rows.is_empty()));
         let recording = Recording::decode(&page.recording().await?)?;
-        ensure!(
-            recording.segments.len() == 2,
-            "a part of the run is missing"
-        );
+        ensure!(recording.segments.len() == 2, "the recording is incomplete");
 
         page.click(&by("banner-delete")).await?;
         page.click(&by("banner-delete-yes")).await?;
         let names = "return (await indexedDB.databases()).map((found) => found.name)";
-        until("the other cluster is gone", TIMEOUT, || async {
+        until("the other cluster is deleted", TIMEOUT, || async {
             let names: Vec<String> = page.task(names, &[]).await?;
-            let is_there = names
+            let exists = names
                 .iter()
                 .any(|name| name.starts_with(&storage_name("other")));
-            Ok((!is_there).then_some(()))
+            Ok((!exists).then_some(()))
         })
         .await?;
-        server.change(Hosting::default());
+        server.reconfigure(Hosting::default());
         page.click(&by("banner-retry")).await?;
-        page.data_is(&by("disks"), "value", "indexeddb").await?;
-        page.opened().await?;
+        page.wait_for_data(&by("disks"), "value", "indexeddb")
+            .await?;
+        page.wait_until_open().await?;
         page.leader().await?;
         ensure!(page.get("kept").await?.as_deref() == Some("1"));
         Ok(())
@@ -218,28 +218,29 @@ async fn full_storage_allows_reads_and_exports() -> Result<()> {
 
 #[tokio::test]
 async fn duplicate_cluster_name_prompts_user() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.live_page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.live_page("").await?;
         page.leader().await?;
         page.put("kept", "1").await?;
         page.click(&by("cluster-menu")).await?;
         page.click(&by("menu-new-cluster")).await?;
-        page.fill(&by("other-cluster"), &bench.cluster("c")).await?;
+        page.fill(&by("other-cluster"), &fixture.cluster("c"))
+            .await?;
         page.click(&by("dialog-apply")).await?;
         page.find(&by("banner-settings")).await?;
-        page.opened().await?;
+        page.wait_until_open().await?;
         page.leader().await?;
         ensure!(page.get("kept").await?.as_deref() == Some("1"));
         page.click(&by("banner-beside")).await?;
         until("another cluster is open", TIMEOUT, || async {
-            let url = url(&page).await?;
+            let url = current_url(&page).await?;
             Ok(url.filter(|url| url.contains("cluster=cluster-")).map(drop))
         })
         .await?;
-        page.opened().await?;
-        ensure!(!page.shows(&by("banner-settings")).await?);
+        page.wait_until_open().await?;
+        ensure!(!page.is_visible(&by("banner-settings")).await?);
         page.leader().await?;
-        ensure!(page.get("kept").await?.is_none(), "it is the same cluster");
+        ensure!(page.get("kept").await?.is_none(), "the old cluster is open");
         Ok(())
     })
     .await

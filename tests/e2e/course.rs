@@ -4,36 +4,37 @@ use anyhow::Result;
 use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
 
 /// Waits until the caption names this step.
-async fn shows_step(page: &Page, step: &str) -> Result<()> {
-    page.data_is(&by("course-caption"), "step", step).await
+async fn wait_for_step(page: &Page, step: &str) -> Result<()> {
+    page.wait_for_data(&by("course-caption"), "step", step)
+        .await
 }
 
 #[tokio::test]
 async fn course_test_can_be_found_stepped_and_played() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("").await?;
         page.leader().await?;
         page.click(&by("search-open")).await?;
         page.fill(&by("search-text"), "BasicConf").await?;
         let hit = by("search-hit").with("hit", "TestBasicConfChange3B");
         page.click(&hit).await?;
         // On a busy machine, preparing the test can be slow.
-        until("the test can be played", TIMEOUT * 3, || async {
-            let is_there = page.shows(&by("course-caption")).await?;
-            Ok(is_there.then_some(()))
+        until("the test is ready to play", TIMEOUT * 3, || async {
+            let is_shown = page.is_visible(&by("course-caption")).await?;
+            Ok(is_shown.then_some(()))
         })
         .await?;
         page.click(&by("transport-play")).await?;
         page.click(&by("course-step").with("step", "4")).await?;
-        shows_step(&page, "4").await?;
+        wait_for_step(&page, "4").await?;
         page.click(&by("course-back")).await?;
-        shows_step(&page, "3").await?;
+        wait_for_step(&page, "3").await?;
         page.click(&by("course-next")).await?;
-        shows_step(&page, "4").await?;
+        wait_for_step(&page, "4").await?;
         page.click(&by("course-switch")).await?;
         let failed = by("course-step").with("failed", "true");
-        until("the test fails with its bug", TIMEOUT * 3, || async {
-            let has_failed = page.shows(&failed).await?;
+        until("the injected bug fails the test", TIMEOUT * 3, || async {
+            let has_failed = page.is_visible(&failed).await?;
             Ok(has_failed.then_some(()))
         })
         .await?;
@@ -45,11 +46,11 @@ async fn course_test_can_be_found_stepped_and_played() -> Result<()> {
 
 #[tokio::test]
 async fn url_opens_course_test() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("&test=TestReElection2A").await?;
-        until("the test can be played", TIMEOUT * 3, || async {
-            let is_there = page.shows(&by("course-caption")).await?;
-            Ok(is_there.then_some(()))
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&test=TestReElection2A").await?;
+        until("the test is ready to play", TIMEOUT * 3, || async {
+            let is_shown = page.is_visible(&by("course-caption")).await?;
+            Ok(is_shown.then_some(()))
         })
         .await
     })

@@ -10,7 +10,7 @@ use raftstore::audit::{self, Acknowledged};
 use serde::Deserialize;
 use serde_json::json;
 use tests::harness::{
-    Database, Options, Page, Profile, StoredRow, TIMEOUT, by, run_parallel, say, target, until,
+    Database, Options, Page, Profile, StoredRow, TIMEOUT, by, log_line, run_parallel, target, until,
 };
 use types::disk::Table;
 use types::frame::{OperationState, ProcessStatus, StoreFrame};
@@ -18,16 +18,16 @@ use types::id::{Cycle, StoreId};
 use types::store::{ColumnFamily, Command};
 use types::view::RowView;
 
-use crate::rows::stored;
-use crate::writer::{Writer, everything};
+use crate::rows::to_stored_row;
+use crate::writer::{Writer, scan_all};
 
 /// The number of acknowledged writes between two crashes.
-const BETWEEN_CRASHES: usize = 3;
+const WRITES_BETWEEN_CRASHES: usize = 3;
 
 /// A row as the inspector shows it.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct ShownRow {
+struct InspectorRow {
     table: String,
     row_key: String,
     crc: String,
@@ -50,33 +50,33 @@ fn state_fields(row: &StoredRow) -> impl Iterator<Item = StateField> {
     })
 }
 
-fn hex(bytes: &[u8]) -> String {
+fn to_hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
 /// Reads the storage tab of a store from top to bottom. The list renders only its visible rows.
-async fn shown_rows(page: &Page, store: StoreId) -> Result<Vec<ShownRow>> {
+async fn read_inspector_rows(page: &Page, store: StoreId) -> Result<Vec<InspectorRow>> {
     page.click(&by("store").with("store", &store.get().to_string()))
         .await?;
-    page.data_is(&by("inspector"), "store", &store.get().to_string())
+    page.wait_for_data(&by("inspector"), "store", &store.get().to_string())
         .await?;
     page.click(&by("tab-storage")).await?;
     // List and rows are read in one call, because the page may render between two calls.
-    let look = "
+    let script = "
         const list = document.querySelector('[data-testid=row-list]');
         if (!list) return [0, []];
         const rows = Array.from(list.querySelectorAll('[data-testid=row]'),
             (row) => Object.assign({}, row.dataset));
         list.scrollTop = arguments[0];
         return [Number(list.dataset.count), rows];";
-    let found: RefCell<BTreeMap<(usize, String), ShownRow>> = RefCell::default();
+    let found: RefCell<BTreeMap<(usize, String), InspectorRow>> = RefCell::default();
     let top = Cell::new(0);
     until(
         format!("all rows of {store} were shown"),
         TIMEOUT,
         || async {
-            let (count, rows): (usize, Vec<ShownRow>) =
-                page.script(look, &[json!(top.get())]).await?;
+            let (count, rows): (usize, Vec<InspectorRow>) =
+                page.script(script, &[json!(top.get())]).await?;
             for row in rows {
                 let table = Table::ALL
                     .iter()
@@ -89,12 +89,12 @@ async fn shown_rows(page: &Page, store: StoreId) -> Result<Vec<ShownRow>> {
             } else {
                 top.get() + 60
             });
-            let all = found.borrow().len();
+            let total = found.borrow().len();
             ensure!(
-                all <= count.max(1),
-                "{all} rows, and the list counts {count}"
+                total <= count.max(1),
+                "found {total} rows, but the list reports {count}"
             );
-            Ok((count > 0 && all == count).then_some(()))
+            Ok((count > 0 && total == count).then_some(()))
         },
     )
     .await?;
@@ -103,13 +103,13 @@ async fn shown_rows(page: &Page, store: StoreId) -> Result<Vec<ShownRow>> {
 
 #[tokio::test]
 async fn inspector_rows_match_indexeddb() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.live_page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.live_page("").await?;
         page.leader().await?;
         for (key, value) in [("apple", "1"), ("pear", "2"), ("plum", ""), ("梨", "四")] {
             page.put(key, value).await?;
         }
-        page.done(Command::delete("pear")).await?;
+        page.execute(Command::delete("pear")).await?;
         let crashed = page.wait_for_convergence().await?.stores[0].id;
         page.crash(crashed).await?;
         page.wait_for_state(crashed, &ProcessStatus::Crashed)
@@ -117,38 +117,43 @@ async fn inspector_rows_match_indexeddb() -> Result<()> {
         page.pause().await?;
         let stores: Vec<StoreId> = page.frame().await?.stores.iter().map(|s| s.id).collect();
         for store in stores {
-            let asked = page.rows(store).await?;
-            let wanted: Vec<StoredRow> = asked.rows.iter().map(stored).collect();
-            let mut held = Database::of(&bench.cluster("c"), store).rows(&page).await?;
-            let place = |name: &str| Table::ALL.iter().position(|table| table.name() == name);
-            held.sort_by_key(|row| place(&row.table));
-            ensure!(held == wanted, "{store}: held {held:#?}, told {wanted:#?}");
+            let view = page.rows(store).await?;
+            let expected: Vec<StoredRow> = view.rows.iter().map(to_stored_row).collect();
+            let mut actual = Database::new(&fixture.cluster("c"), store)
+                .rows(&page)
+                .await?;
+            let position = |name: &str| Table::ALL.iter().position(|table| table.name() == name);
+            actual.sort_by_key(|row| position(&row.table));
+            ensure!(actual == expected, "{store}: {actual:#?} != {expected:#?}");
             ensure!(
-                held.iter().any(|row| row.table == "raft_log"),
+                actual.iter().any(|row| row.table == "raft_log"),
                 "{store} has no log"
             );
             ensure!(
-                held.iter().any(|row| row.table == "data"),
+                actual.iter().any(|row| row.table == "data"),
                 "{store} has no data"
             );
-            let shown = shown_rows(&page, store).await?;
-            let told = asked.rows.iter().map(|RowView { row, key, .. }| ShownRow {
-                table: row.key.table().name().to_owned(),
-                row_key: hex(key),
-                crc: row.value.crc.to_string(),
-                bytes: hex(&row.value.bytes),
-            });
-            let told: Vec<ShownRow> = told.collect();
-            let mut sorted = told.clone();
-            sorted.sort_by_key(|row| (place(&row.table), row.row_key.clone()));
-            ensure!(shown == sorted, "{store}: shown {shown:#?}, told {told:#?}");
+            let shown = read_inspector_rows(&page, store).await?;
+            let reported = view
+                .rows
+                .iter()
+                .map(|RowView { row, key, .. }| InspectorRow {
+                    table: row.key.table().name().to_owned(),
+                    row_key: to_hex(key),
+                    crc: row.value.crc.to_string(),
+                    bytes: to_hex(&row.value.bytes),
+                });
+            let reported: Vec<InspectorRow> = reported.collect();
+            let mut sorted = reported.clone();
+            sorted.sort_by_key(|row| (position(&row.table), row.row_key.clone()));
+            ensure!(shown == sorted, "{store}: {shown:#?} != {reported:#?}");
             let states = ["raft_local_state", "raft_apply_state", "region_local_state"];
-            let held = held.iter().filter(|row| states.contains(&&*row.table));
-            let held: BTreeSet<StateField> = held.flat_map(state_fields).collect();
+            let actual = actual.iter().filter(|row| states.contains(&&*row.table));
+            let actual: BTreeSet<StateField> = actual.flat_map(state_fields).collect();
             let shown: Vec<StateField> = page.data(&by("state-field")).await?;
             let shown: BTreeSet<StateField> = shown.into_iter().collect();
             ensure!(
-                held.len() > 10 && shown == held,
+                actual.len() > 10 && shown == actual,
                 "{store}: shown {shown:#?}"
             );
         }
@@ -165,7 +170,7 @@ async fn put_all(page: &Page, pairs: &[(String, String)]) -> Result<()> {
         ids.push(page.submit(put, None).await?);
     }
     for id in ids {
-        let state = page.settled(id).await?.state;
+        let state = page.wait_for_operation(id).await?.state;
         ensure!(
             matches!(state, OperationState::Done { .. }),
             "{id} ended as {state:?}"
@@ -176,13 +181,13 @@ async fn put_all(page: &Page, pairs: &[(String, String)]) -> Result<()> {
 
 #[tokio::test]
 async fn acknowledged_writes_survive_browser_kill() -> Result<()> {
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         let profile = Profile::new()?;
         let options = Options {
             profile: Some(profile.path()),
             ..Options::default()
         };
-        let page = Page::new(bench.browser(&options).await?, &bench.page_url(""));
+        let page = Page::new(fixture.browser(&options).await?, &fixture.page_url(""));
         page.open().await?;
         page.leader().await?;
         let pairs: Vec<(String, String)> = (0..20)
@@ -192,7 +197,7 @@ async fn acknowledged_writes_survive_browser_kill() -> Result<()> {
         let before = page.frame().await?;
         page.session.kill_browser().await?;
 
-        let page = Page::new(bench.browser(&options).await?, &bench.page_url(""));
+        let page = Page::new(fixture.browser(&options).await?, &fixture.page_url(""));
         page.open().await?;
         page.leader().await?;
         let after = page.frame().await?;
@@ -214,37 +219,45 @@ async fn acknowledged_writes_survive_browser_kill() -> Result<()> {
 }
 
 /// Number of polls for an open transaction before crashing at an arbitrary moment.
-const LOOKS: usize = 10;
+const MAX_POLLS: usize = 10;
 
 /// Crashes one store, if possible during a transaction. Returns the store and that transaction.
-async fn crash_one(page: &Page, leader: bool, number: usize) -> Result<(StoreId, Option<Cycle>)> {
-    let looks = Cell::new(0);
+async fn crash_one_store(
+    page: &Page,
+    is_leader: bool,
+    round: usize,
+) -> Result<(StoreId, Option<Cycle>)> {
+    let polls = Cell::new(0);
     let victim = until("there is a store to crash", TIMEOUT, || async {
-        let first = page.leader().await?.id;
+        let leader_id = page.leader().await?.id;
         let frame = page.frame().await?;
-        let fits =
-            |store: &&StoreFrame| store.life == ProcessStatus::Up && (store.id == first) == leader;
-        let mut fitting: Vec<&StoreFrame> = frame.stores.iter().filter(fits).collect();
-        if fitting.is_empty() {
+        let is_eligible = |store: &&StoreFrame| {
+            store.life == ProcessStatus::Up && (store.id == leader_id) == is_leader
+        };
+        let mut eligible: Vec<&StoreFrame> = frame.stores.iter().filter(is_eligible).collect();
+        if eligible.is_empty() {
             return Ok(None);
         }
-        looks.set(looks.get() + 1);
-        let chosen = fitting.swap_remove(number % fitting.len());
-        Ok((chosen.writing.is_some() || looks.get() > LOOKS).then_some(chosen.id))
+        polls.set(polls.get() + 1);
+        let chosen = eligible.swap_remove(round % eligible.len());
+        Ok((chosen.writing.is_some() || polls.get() > MAX_POLLS).then_some(chosen.id))
     });
     let victim = victim.await?;
     page.crash(victim).await?;
-    let dead = page.wait_for_state(victim, &ProcessStatus::Crashed).await?;
-    Ok((victim, dead.writing))
+    let crashed = page.wait_for_state(victim, &ProcessStatus::Crashed).await?;
+    Ok((victim, crashed.writing))
 }
 
 /// Counts the open transactions that are missing from the disks of the restarted stores.
-async fn aborted(page: &Page, crashes: &[(StoreId, Option<Cycle>)]) -> Result<usize> {
+async fn count_aborted_transactions(
+    page: &Page,
+    crashes: &[(StoreId, Option<Cycle>)],
+) -> Result<usize> {
     let recording = Recording::decode(&page.recording().await?)?;
     let segment = recording.segments.last().context("nothing was recorded")?;
     let mut count = 0;
-    for (number, (store, writing)) in crashes.iter().enumerate() {
-        let before = crashes[..number]
+    for (i, (store, writing)) in crashes.iter().enumerate() {
+        let before = crashes[..i]
             .iter()
             .filter(|(earlier, _)| earlier == store)
             .count();
@@ -262,7 +275,7 @@ async fn aborted(page: &Page, crashes: &[(StoreId, Option<Cycle>)]) -> Result<us
         // The first load of a store belongs to its first incarnation.
         let found = loads
             .nth(before + 1)
-            .context("a store that was never loaded")?;
+            .context("the store was not reloaded after its crash")?;
         count += usize::from(writing.is_some_and(|writing| found < writing));
     }
     Ok(count)
@@ -274,16 +287,16 @@ async fn acknowledged_writes_survive_crashes() -> Result<()> {
 }
 
 #[tokio::test]
-#[ignore = "further crashes"]
+#[ignore = "slow: more crashes"]
 async fn twenty_crashes_lose_no_acknowledged_writes() -> Result<()> {
     crash_while_writing(20, 5).await
 }
 
-/// Crashes stores at least `least` times, until `in_transactions` of the crashes hit an open
+/// Crashes stores at least `min_crashes` times, until `min_hits` of the crashes hit an open
 /// transaction.
-async fn crash_while_writing(least: usize, in_transactions: usize) -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench
+async fn crash_while_writing(min_crashes: usize, min_hits: usize) -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = fixture
             .live_page("&client_timeout_ms=500&disk_ms_min=15&disk_ms_max=30")
             .await?;
         page.leader().await?;
@@ -295,42 +308,42 @@ async fn crash_while_writing(least: usize, in_transactions: usize) -> Result<()>
                 .filter(|(_, writing)| writing.is_some())
                 .count()
         };
-        while crashes.len() < least
-            || (hits(&crashes) < in_transactions && crashes.len() < 4 * least)
+        while crashes.len() < min_crashes
+            || (hits(&crashes) < min_hits && crashes.len() < 4 * min_crashes)
         {
-            writer.progress(BETWEEN_CRASHES).await?;
-            let number = crashes.len();
-            let crash = crash_one(&page, number % 4 == 0, number).await?;
+            writer.progress(WRITES_BETWEEN_CRASHES).await?;
+            let round = crashes.len();
+            let crash = crash_one_store(&page, round % 4 == 0, round).await?;
             crashes.push(crash);
             page.start(crash.0).await?;
             page.wait_for_state(crash.0, &ProcessStatus::Up).await?;
         }
-        writer.progress(BETWEEN_CRASHES).await?;
+        writer.progress(WRITES_BETWEEN_CRASHES).await?;
         let acknowledged = writer.stop().await?;
         let open = hits(&crashes);
-        say(&format!(
+        log_line(&format!(
             "{} writes acknowledged over {} crashes; {open} crashes hit an open transaction, \
              {} of which never reached the disk",
             acknowledged.len(),
             crashes.len(),
-            aborted(&page, &crashes).await?
+            count_aborted_transactions(&page, &crashes).await?
         ));
         ensure!(
-            open >= in_transactions,
+            open >= min_hits,
             "only {open} crashes hit an open transaction"
         );
 
         page.wait_for_convergence().await?;
-        let all = everything(&page).await?;
+        let values = scan_all(&page).await?;
         for key in &acknowledged {
-            let value = all
+            let value = values
                 .get(key)
-                .with_context(|| format!("{key} was acknowledged, now lost"))?;
+                .with_context(|| format!("{key} was acknowledged but lost"))?;
             ensure!(*value == format!("v-{key}"), "{key} reads {value:?}");
         }
         page.pause().await?;
         let disks = page.disks().await?;
-        let file = target("e2e")?.join(format!("{}-disks.bin", bench.file_stem()));
+        let file = target("e2e")?.join(format!("{}-disks.bin", fixture.file_stem()));
         std::fs::write(&file, types::export::encode(&disks))?;
         let writes = acknowledged.into_iter().map(|key| Acknowledged {
             cf: ColumnFamily::Default,

@@ -9,10 +9,10 @@ use serde_json::{Value, json};
 use tests::harness::{Fixture, Hosting, Options, Page, Server, TIMEOUT, by, run_parallel, until};
 
 /// Number of embeds on one page.
-const MANY: usize = 10;
+const EMBED_COUNT: usize = 10;
 
 /// Polls the state until a store other than `a[0]` is the leader.
-const NEXT_LEADER: &str = "
+const WAIT_FOR_NEW_LEADER: &str = "
     const cluster = document.querySelector('raft-playground');
     for (;;) {
         const { leader } = await cluster.ask('state');
@@ -21,10 +21,10 @@ const NEXT_LEADER: &str = "
     }";
 
 /// Sends the command `a[0]`.
-const ASK: &str = "return await document.querySelector('raft-playground').ask(a[0]);";
+const SEND_COMMAND: &str = "return await document.querySelector('raft-playground').ask(a[0]);";
 
 /// Replaces the embed with one that has the attributes `a[0]`, and records its goal events.
-const REPLACE: &str = "
+const REPLACE_EMBED: &str = "
     const cluster = document.createElement('raft-playground');
     for (const [name, value] of Object.entries(a[0])) cluster.setAttribute(name, value);
     window.goals = [];
@@ -41,20 +41,20 @@ const WATCH_GOAL: &str = "
     return window.goals;";
 
 /// Sends each command in `a[0]` and returns the errors.
-const REFUSALS: &str = "
+const COLLECT_ERRORS: &str = "
     const cluster = document.querySelector('raft-playground');
     const send = (line) => cluster.ask(line).then(() => null, String);
     return await Promise.all(a[0].map(send));";
 
 /// Posts malformed and malicious messages directly to the frame, bypassing the element.
-const FLOOD: &str = "
+const FLOOD_FRAME: &str = "
     const frame = document.querySelector('raft-playground iframe').contentWindow;
     for (const message of [null, 7, {}, { event: 'x' }, '', '{', 'raft-playground/', [[]],
         'raft-playground/9 1 crash S1', 'raft-playground/1 x crash S1']) {
         frame.postMessage(message, '*');
     }
     for (let nth = 0; nth < 5000; nth += 1) frame.postMessage('raft-playground/1 0 state', '*');
-    // Another window that is not around the embed.
+    // A window that is not the embed's parent.
     const other = document.createElement('iframe');
     document.body.append(other);
     const send = other.contentWindow.Function('frame', `
@@ -65,7 +65,7 @@ const FLOOD: &str = "
     await new Promise((resolve) => setTimeout(resolve, 1200));";
 
 /// Records when each embed is ready, in milliseconds since navigation.
-const NOTE_READY: &str = "<script>
+const READY_TIMER: &str = "<script>
     window.ready = [];
     addEventListener('ready', () => ready.push(performance.now()), true);
     </script>";
@@ -74,12 +74,12 @@ const NOTE_READY: &str = "<script>
 const RECORDING: &[u8] = include_bytes!("../fixtures/run.recording");
 
 /// Opens a course page on another origin with this body.
-pub(crate) async fn course(
-    bench: &Fixture,
+pub(crate) async fn open_course_page(
+    fixture: &Fixture,
     body: &str,
     options: &Options,
 ) -> Result<(Server, Page)> {
-    let script = bench.server.url("/embed.js");
+    let script = fixture.server.url("/embed.js");
     let html = format!(
         "<!doctype html><title>Course</title><script src=\"{script}\" defer></script>{body}"
     );
@@ -92,8 +92,8 @@ pub(crate) async fn course(
         cors: true,
         ..Hosting::default()
     };
-    let outer = bench.host(outer).await?;
-    let session = bench.browser(options).await?;
+    let outer = fixture.serve(outer).await?;
+    let session = fixture.browser(options).await?;
     let page = Page::new(session, &outer.url("/course.html"));
     page.session.driver.goto(page.url.as_str()).await?;
     Ok((outer, page))
@@ -101,21 +101,21 @@ pub(crate) async fn course(
 
 #[tokio::test]
 async fn host_page_observes_cluster_and_crashes_leader() -> Result<()> {
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         let body = "<raft-playground stores=\"3\" goal=\"down(S1); always up(S2 S3)\">\
             </raft-playground><script>
             addEventListener('goal', (event) => { window.goal = event.detail; }, true);
             </script>";
-        let (_outer, page) = course(&bench, body, &Options::default()).await?;
-        let first: u64 = page.task(NEXT_LEADER, &[Value::Null]).await?;
-        let ask = "return await document.querySelector('raft-playground').ask(a[0]);";
+        let (_outer, page) = open_course_page(&fixture, body, &Options::default()).await?;
+        let first: u64 = page.task(WAIT_FOR_NEW_LEADER, &[Value::Null]).await?;
+        let send = "return await document.querySelector('raft-playground').ask(a[0]);";
         let crash = json!(format!("crash S{first}"));
-        page.task::<Value>(ask, &[crash]).await?;
-        let second: u64 = page.task(NEXT_LEADER, &[json!(first)]).await?;
+        page.task::<Value>(send, &[crash]).await?;
+        let second: u64 = page.task(WAIT_FOR_NEW_LEADER, &[json!(first)]).await?;
         ensure!(first != second);
-        let link: String = page.task(ask, &[json!("link")]).await?;
-        let begin = bench.server.url("/#run=");
-        ensure!(link.starts_with(&begin), "{link}");
+        let link: String = page.task(send, &[json!("link")]).await?;
+        let prefix = fixture.server.url("/#run=");
+        ensure!(link.starts_with(&prefix), "{link}");
         let goal = "return window.goal?.reached ?? null";
         let reached = until("the goal is decided", TIMEOUT, || async {
             page.script::<Option<bool>>(goal, &[]).await
@@ -128,10 +128,11 @@ async fn host_page_observes_cluster_and_crashes_leader() -> Result<()> {
 
 #[tokio::test]
 async fn malicious_host_messages_are_rejected() -> Result<()> {
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         let body = "<raft-playground stores=\"3\"></raft-playground>";
-        let (_outer, page) = course(&bench, body, &Options::default()).await?;
-        page.task::<u64>(NEXT_LEADER, &[Value::Null]).await?;
+        let (_outer, page) = open_course_page(&fixture, body, &Options::default()).await?;
+        page.task::<u64>(WAIT_FOR_NEW_LEADER, &[Value::Null])
+            .await?;
         let lines = json!([
             "crash S9",
             "leads(",
@@ -139,17 +140,20 @@ async fn malicious_host_messages_are_rejected() -> Result<()> {
             "wipe everything",
             "x".repeat(9_000)
         ]);
-        let refusals: Vec<Option<String>> = page.task(REFUSALS, &[lines]).await?;
-        ensure!(refusals.iter().all(Option::is_some), "{refusals:?}");
-        page.task::<Value>(FLOOD, &[]).await?;
+        let errors: Vec<Option<String>> = page.task(COLLECT_ERRORS, &[lines]).await?;
+        ensure!(errors.iter().all(Option::is_some), "{errors:?}");
+        page.task::<Value>(FLOOD_FRAME, &[]).await?;
         // A slow browser may still be processing the flood, and rejects requests until then.
-        let runs = "const cluster = document.querySelector('raft-playground');
+        let all_running = "const cluster = document.querySelector('raft-playground');
             for (;;) {
                 const state = await cluster.ask('state').catch(() => null);
                 if (state) return state.stores.every((store) => store.runs);
                 await new Promise((resolve) => setTimeout(resolve, 200));
             }";
-        ensure!(page.task::<bool>(runs, &[]).await?, "a store was crashed");
+        ensure!(
+            page.task::<bool>(all_running, &[]).await?,
+            "a store was crashed"
+        );
         page.session.driver.enter_frame(0).await?;
         let notices = "return document.querySelectorAll('[data-notice=Host]').length";
         ensure!(page.script::<u64>(notices, &[]).await? > 0);
@@ -160,20 +164,20 @@ async fn malicious_host_messages_are_rejected() -> Result<()> {
 
 #[tokio::test]
 async fn scenario_embed_opens_paused_and_fits_content() -> Result<()> {
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         let body = "<raft-playground scenario=\"figure-8\" show=\"stage log\" paused>\
             </raft-playground>";
-        let (_outer, page) = course(&bench, body, &Options::default()).await?;
+        let (_outer, page) = open_course_page(&fixture, body, &Options::default()).await?;
         #[derive(Deserialize)]
-        struct Shown {
+        struct State {
             leader: u64,
             term: u64,
         }
-        let ask = "return document.querySelector('raft-playground').ask('state');";
-        let shown: Shown = page.task(ask, &[]).await?;
-        ensure!((shown.leader, shown.term) == (1, 8));
+        let get_state = "return document.querySelector('raft-playground').ask('state');";
+        let state: State = page.task(get_state, &[]).await?;
+        ensure!((state.leader, state.term) == (1, 8));
         let height = "return document.querySelector('raft-playground').firstChild.offsetHeight;";
-        until("the frame is as high as its parts", TIMEOUT, || async {
+        until("the frame fits its content", TIMEOUT, || async {
             let height: f64 = page.script(height, &[]).await?;
             Ok((height > 500.0).then_some(()))
         })
@@ -183,9 +187,9 @@ async fn scenario_embed_opens_paused_and_fits_content() -> Result<()> {
             await cluster.ask('speed 2');
             await cluster.ask('play');";
         page.task::<Value>(play, &[]).await?;
-        until("S5 leads", TIMEOUT, || async {
-            let shown: Value = page.task(ask, &[]).await?;
-            Ok((shown["leader"] == 5).then_some(()))
+        until("S5 is the leader", TIMEOUT, || async {
+            let state: Value = page.task(get_state, &[]).await?;
+            Ok((state["leader"] == 5).then_some(()))
         })
         .await
     })
@@ -194,31 +198,32 @@ async fn scenario_embed_opens_paused_and_fits_content() -> Result<()> {
 
 #[tokio::test]
 async fn link_embed_operates_on_linked_run() -> Result<()> {
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         let body = "<raft-playground stores=\"5\"></raft-playground>";
-        let (_outer, page) = course(&bench, body, &Options::default()).await?;
-        let ask = async |line: &str| page.task::<Value>(ASK, &[json!(line)]).await;
-        let replace = async |with: Value| page.task::<Value>(REPLACE, &[with]).await;
+        let (_outer, page) = open_course_page(&fixture, body, &Options::default()).await?;
+        let send = async |line: &str| page.task::<Value>(SEND_COMMAND, &[json!(line)]).await;
+        let replace =
+            async |attributes: Value| page.task::<Value>(REPLACE_EMBED, &[attributes]).await;
         let goals = "return window.goals";
-        for line in ["leaders = 1", "put colour = red", "crash S5", "leaders = 1"] {
-            ask(line).await?;
+        for line in ["leaders = 1", "put color = red", "crash S5", "leaders = 1"] {
+            send(line).await?;
         }
-        let link = ask("link").await?;
+        let link = send("link").await?;
         let goal = "up(S5); leaders = 1";
         replace(json!({ "link": link, "goal": goal, "hooks": 1 })).await?;
         let reached: Vec<bool> = page.task(WATCH_GOAL, &[]).await?;
         ensure!(reached.is_empty(), "the goal was decided: {reached:?}");
-        let state = ask("state").await?;
+        let state = send("state").await?;
         ensure!(state["stores"][4]["runs"] == false, "{state}");
-        ask("restart S5").await?;
+        send("restart S5").await?;
         until("the goal is reached", TIMEOUT, || async {
             let reached: Vec<bool> = page.script(goals, &[]).await?;
             Ok((reached == [true]).then_some(()))
         })
         .await?;
         // A moment of the continued run can be shared again.
-        ask("pause").await?;
-        let link = ask("link").await?;
+        send("pause").await?;
+        let link = send("link").await?;
         let hashes = async || {
             page.session.driver.enter_frame(0).await?;
             let hashes = page.hashes().await;
@@ -228,22 +233,22 @@ async fn link_embed_operates_on_linked_run() -> Result<()> {
         let shared = hashes().await?;
         ensure!(!shared.stores.is_empty(), "{shared:?}");
         replace(json!({ "link": link, "paused": "", "hooks": 1 })).await?;
-        ask("state").await?;
-        let again = hashes().await?;
-        ensure!(again == shared, "{again:?} is not {shared:?}");
+        send("state").await?;
+        let reopened = hashes().await?;
+        ensure!(reopened == shared, "{reopened:?} is not {shared:?}");
         // A scenario opened at another time is also live, and matches the recorded scene.
         let scene = "figure-8";
         replace(json!({ "scenario": scene, "at": 0.5, "paused": "", "hooks": 1 })).await?;
-        ask("state").await?;
+        send("state").await?;
         page.session.driver.enter_frame(0).await?;
         let live = page.frame().await?;
         page.replay(ReplayJob::Scene(scene.to_owned())).await??;
         let (to, region) = (Goal::Time(live.now), live.region.id);
-        let film = page.replay(ReplayJob::Go { to, region }).await??.frame;
+        let replayed = page.replay(ReplayJob::Go { to, region }).await??.frame;
         page.session.driver.enter_default_frame().await?;
-        ensure!(film.is_some_and(|film| film.run_hash == live.run_hash));
+        ensure!(replayed.is_some_and(|replayed| replayed.run_hash == live.run_hash));
         for line in ["speed 1", "play", "leads(S5)"] {
-            ask(line).await?;
+            send(line).await?;
         }
         let times: Vec<f64> = page.script("return window.times", &[]).await?;
         ensure!(times.iter().all(|time| *time >= 0.5), "{times:?}");
@@ -254,19 +259,20 @@ async fn link_embed_operates_on_linked_run() -> Result<()> {
 
 #[tokio::test]
 async fn embed_enforces_allow_list() -> Result<()> {
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         let body = "<raft-playground stores=\"3\" allow=\"crash\"></raft-playground>";
-        let (_outer, page) = course(&bench, body, &Options::default()).await?;
-        page.task::<u64>(NEXT_LEADER, &[Value::Null]).await?;
+        let (_outer, page) = open_course_page(&fixture, body, &Options::default()).await?;
+        page.task::<u64>(WAIT_FOR_NEW_LEADER, &[Value::Null])
+            .await?;
         let lines = json!(["crash S1", "pause S2", "put a = 1"]);
-        let refusals: Vec<Option<String>> = page.task(REFUSALS, &[lines]).await?;
-        let is_refused = refusals.iter().map(Option::is_some);
-        ensure!(is_refused.eq([false, true, true]), "{refusals:?}");
-        let runs = "const cluster = document.querySelector('raft-playground');
+        let errors: Vec<Option<String>> = page.task(COLLECT_ERRORS, &[lines]).await?;
+        let is_rejected = errors.iter().map(Option::is_some);
+        ensure!(is_rejected.eq([false, true, true]), "{errors:?}");
+        let running = "const cluster = document.querySelector('raft-playground');
             return (await cluster.ask('state')).stores.map((store) => store.runs);";
         until("only S1 is down", TIMEOUT, || async {
-            let runs: Vec<bool> = page.task(runs, &[]).await?;
-            Ok((runs == [false, true, true]).then_some(()))
+            let running: Vec<bool> = page.task(running, &[]).await?;
+            Ok((running == [false, true, true]).then_some(()))
         })
         .await
     })
@@ -275,20 +281,20 @@ async fn embed_enforces_allow_list() -> Result<()> {
 
 #[tokio::test]
 async fn embed_resumes_recording_from_host_page() -> Result<()> {
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         let body = "<raft-playground recording=\"unit.raftrec\"></raft-playground>\
             <raft-playground recording=\"course.html\"></raft-playground>";
-        let (_outer, page) = course(&bench, body, &Options::default()).await?;
+        let (_outer, page) = open_course_page(&fixture, body, &Options::default()).await?;
         let driver = &page.session.driver;
-        let ask = "const cluster = document.querySelector('raft-playground');
+        let script = "const cluster = document.querySelector('raft-playground');
             await cluster.ask('crash S1');
             return await cluster.ask('go 0.5');";
-        page.task::<Value>(ask, &[]).await?;
+        page.task::<Value>(script, &[]).await?;
         for (frame, shown) in [
             (0, by("past")),
             (1, by("notice").with("notice", "NoRecording")),
         ] {
-            until("both frames are there", TIMEOUT, || async {
+            until("the frame exists", TIMEOUT, || async {
                 Ok(driver.enter_frame(frame).await.ok())
             })
             .await?;
@@ -302,13 +308,13 @@ async fn embed_resumes_recording_from_host_page() -> Result<()> {
 
 #[tokio::test]
 async fn phone_shows_full_lesson_tools_and_key_space() -> Result<()> {
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         let body = "<div style=\"width: 390px\">\
             <raft-playground lesson=\"three-of-five\" show=\"stage client controls\">\
             </raft-playground><raft-playground scenario=\"region-split\"></raft-playground>";
-        let (_outer, page) = course(&bench, body, &Options::default()).await?;
+        let (_outer, page) = open_course_page(&fixture, body, &Options::default()).await?;
         let driver = &page.session.driver;
-        until("the lesson is there", TIMEOUT, || async {
+        until("the lesson's frame exists", TIMEOUT, || async {
             Ok(driver.enter_frame(0).await.ok())
         })
         .await?;
@@ -316,10 +322,10 @@ async fn phone_shows_full_lesson_tools_and_key_space() -> Result<()> {
             if (!text) return null;
             return [text, text.closest('.em-side')].some((box) =>
                 box.scrollHeight > box.clientHeight + 1);";
-        let hidden = until("its step is ready", TIMEOUT * 3, || async {
+        let hidden = until("the step is ready", TIMEOUT * 3, || async {
             page.script::<Option<bool>>(hidden, &[]).await
         });
-        ensure!(!hidden.await?, "a part of the text is hidden");
+        ensure!(!hidden.await?, "the text is clipped");
         page.click(&by("do-partition")).await?;
         for store in ["1", "2"] {
             page.click(&by("store").with("store", store)).await?;
@@ -329,7 +335,7 @@ async fn phone_shows_full_lesson_tools_and_key_space() -> Result<()> {
         driver.enter_default_frame().await?;
         let scroll = "document.querySelector('[scenario]').scrollIntoView(); return null";
         page.script::<Value>(scroll, &[]).await?;
-        until("the scene is there", TIMEOUT, || async {
+        until("the scene's frame exists", TIMEOUT, || async {
             Ok(driver.enter_frame(1).await.ok())
         })
         .await?;
@@ -340,28 +346,28 @@ async fn phone_shows_full_lesson_tools_and_key_space() -> Result<()> {
 
 #[tokio::test]
 async fn ten_embeds_on_one_page_all_respond() -> Result<()> {
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         // Static hosts allow caching, so the ten frames download each file once.
         let playground = Hosting {
-            copies: true,
+            cacheable: true,
             ..Hosting::default()
         };
-        let playground = bench.host(playground).await?;
+        let playground = fixture.serve(playground).await?;
         let embed = format!(
             "<raft-playground stores=\"3\" src=\"{}\"></raft-playground>",
             playground.url("/")
         );
-        let embeds = embed.repeat(MANY);
+        let embeds = embed.repeat(EMBED_COUNT);
         let body = format!(
-            "{NOTE_READY}<div style=\"display: grid; grid-template-columns: repeat(5, 1fr)\">\
+            "{READY_TIMER}<div style=\"display: grid; grid-template-columns: repeat(5, 1fr)\">\
              {embeds}</div><p style=\"height: 9000px\">"
         );
-        let (_outer, page) = course(&bench, &body, &Options::default()).await?;
+        let (_outer, page) = open_course_page(&fixture, &body, &Options::default()).await?;
         let crash = "const all = [...document.querySelectorAll('raft-playground')];
             await Promise.all(all.map((cluster) => cluster.ask('crash S2')));
             return window.ready;";
         let ready: Vec<f64> = page.task(crash, &[]).await?;
-        ensure!(ready.len() == MANY, "{ready:?}");
+        ensure!(ready.len() == EMBED_COUNT, "{ready:?}");
         Ok(())
     })
     .await

@@ -10,21 +10,21 @@ use tests::harness::{
 use types::frame::ProcessStatus;
 use types::id::StoreId;
 
-use crate::rows::{at, field, number, press};
+use crate::rows::{field, numeric_field, press, store_selector};
 
-/// A server with a course page, on its own origin. Its frame shows the page of the bench's server,
-/// with hooks and real disks.
-async fn course(bench: &Fixture) -> Result<Server> {
+/// Serves a course page on its own origin. Its frame embeds the playground, with hooks and real
+/// disks.
+async fn serve_course_page(fixture: &Fixture) -> Result<Server> {
     let settings = "stores=3&amp;scheduler=off&amp;replicas=3&amp;disks=real";
     let inner = format!("/?hooks=1&amp;embed=1&amp;{settings}");
-    let inner = bench.server.url(&inner);
+    let inner = fixture.server.url(&inner);
     let html = format!(
         "<!doctype html><title>Unit 4</title><iframe src=\"{inner}\" width=\"720\" \
          height=\"420\"></iframe>"
     );
     let pages = BTreeMap::from([("/course.html".to_owned(), html.into_bytes())]);
-    bench
-        .host(Hosting {
+    fixture
+        .serve(Hosting {
             pages,
             ..Hosting::default()
         })
@@ -32,53 +32,53 @@ async fn course(bench: &Fixture) -> Result<Server> {
 }
 
 /// Opens the course page in a browser, and switches the driver to its frame.
-async fn opened(page: &Page) -> Result<()> {
+async fn open_embed(page: &Page) -> Result<()> {
     page.session.driver.goto(page.url.as_str()).await?;
     page.session.driver.enter_frame(0).await?;
-    page.opened().await
+    page.wait_until_open().await
 }
 
-async fn cluster(page: &Page) -> Result<String> {
+async fn cluster_name(page: &Page) -> Result<String> {
     page.script("return document.documentElement.dataset.cluster", &[])
         .await
 }
 
 #[tokio::test]
 async fn cross_origin_embed_handles_crash_shortcut() -> Result<()> {
-    run_parallel(|bench| async move {
-        let outer = course(&bench).await?;
-        let session = bench.browser(&Options::default()).await?;
+    run_parallel(|fixture| async move {
+        let outer = serve_course_page(&fixture).await?;
+        let session = fixture.browser(&Options::default()).await?;
         let page = Page::new(session, &outer.url("/course.html"));
-        opened(&page).await?;
+        open_embed(&page).await?;
         let layout: Vec<serde_json::Value> = page.data(&by("app")).await?;
         ensure!(layout == [json!({ "testid": "app", "layout": "embed" })]);
         for part in ["ruler", "inspector", "client-key", "dock", "settings-open"] {
-            ensure!(!page.shows(&by(part)).await?, "{part} is shown");
+            ensure!(!page.is_visible(&by(part)).await?, "{part} is shown");
         }
         let leader = page.leader().await?;
         ensure!(page.frame().await?.stores.len() == 3);
         page.put("apple", "1").await?;
         // A frame gets key presses only after a click into it.
-        page.click(&at(leader.id)).await?;
+        page.click(&store_selector(leader.id)).await?;
         press(&page, "k").await?;
         page.wait_for_state(leader.id, &ProcessStatus::Crashed)
             .await?;
-        let new = page.leader().await?;
-        ensure!(new.id != leader.id && new.term > leader.term);
-        let name = cluster(&page).await?;
+        let new_leader = page.leader().await?;
+        ensure!(new_leader.id != leader.id && new_leader.term > leader.term);
+        let name = cluster_name(&page).await?;
         for store in (1..=3).map(StoreId::new).filter(|id| *id != leader.id) {
-            let database = Database::of(&name, store);
+            let database = Database::new(&name, store);
             let (database, page) = (&database, &page);
             until(
-                format!("{store} knows the new term"),
+                format!("{store} has persisted the new term"),
                 TIMEOUT,
                 || async move {
                     let rows = database.rows(page).await?;
-                    let knows = |row: &tests::harness::StoredRow| {
+                    let has_new_term = |row: &tests::harness::StoredRow| {
                         field(row, "hard_state.term").is_some()
-                            && number(row, "hard_state.term") > leader.term.get()
+                            && numeric_field(row, "hard_state.term") > leader.term.get()
                     };
-                    Ok(rows.iter().any(knows).then_some(()))
+                    Ok(rows.iter().any(has_new_term).then_some(()))
                 },
             )
             .await?;
@@ -93,41 +93,44 @@ async fn cross_origin_embed_handles_crash_shortcut() -> Result<()> {
 
 #[tokio::test]
 async fn embed_allows_second_tab_and_restores_state() -> Result<()> {
-    run_parallel(|bench| async move {
-        let outer = course(&bench).await?;
-        let session = bench.browser(&Options::default()).await?;
+    run_parallel(|fixture| async move {
+        let outer = serve_course_page(&fixture).await?;
+        let session = fixture.browser(&Options::default()).await?;
         let page = Page::new(session, &outer.url("/course.html"));
-        opened(&page).await?;
+        open_embed(&page).await?;
         page.leader().await?;
         page.put("apple", "1").await?;
-        let first = cluster(&page).await?;
+        let first = cluster_name(&page).await?;
         // Opens a second tab with the same course page.
         let driver = &page.session.driver;
-        let tab = driver.window().await?;
-        let other = driver.new_tab().await?;
-        driver.switch_to_window(other).await?;
-        opened(&page).await?;
+        let first_tab = driver.window().await?;
+        let second_tab = driver.new_tab().await?;
+        driver.switch_to_window(second_tab).await?;
+        open_embed(&page).await?;
         page.leader().await?;
-        let second = cluster(&page).await?;
-        ensure!(first != second, "both tabs have {first}");
-        ensure!(page.get("apple").await?.is_none(), "they share a disk");
+        let second = cluster_name(&page).await?;
+        ensure!(first != second, "both tabs use cluster {first}");
+        ensure!(page.get("apple").await?.is_none(), "the tabs share disks");
         driver.close_window().await?;
-        driver.switch_to_window(tab).await?;
-        opened(&page).await?;
+        driver.switch_to_window(first_tab).await?;
+        open_embed(&page).await?;
         page.leader().await?;
-        ensure!(cluster(&page).await? == first, "another cluster came back");
+        ensure!(
+            cluster_name(&page).await? == first,
+            "wrong cluster restored"
+        );
         ensure!(page.get("apple").await?.as_deref() == Some("1"));
         // The user resets the cluster with its button.
         page.click(&by("do-reset")).await?;
         page.click(&by("confirm-yes")).await?;
-        page.frame_with("it begins anew", |frame| {
+        page.frame_with("the cluster is reset", |frame| {
             frame.operations.is_empty().then_some(())
         })
         .await?;
         page.leader().await?;
         ensure!(
             page.get("apple").await?.is_none(),
-            "the key outlived the reset"
+            "the key survived the reset"
         );
         Ok(())
     })
@@ -136,13 +139,13 @@ async fn embed_allows_second_tab_and_restores_state() -> Result<()> {
 
 #[tokio::test]
 async fn malicious_url_values_show_errors_and_start_nothing() -> Result<()> {
-    run_parallel(|bench| async move {
-        let session = bench.browser(&Options::default()).await?;
+    run_parallel(|fixture| async move {
+        let session = fixture.browser(&Options::default()).await?;
         let hostile =
             "/?hooks=1&embed=%3Cimg%20src%3Dx%20onerror%3Dalert(1)%3E&theme=..%2F..&lang=%00";
-        let page = Page::new(session, &bench.server.url(hostile));
+        let page = Page::new(session, &fixture.server.url(hostile));
         page.session.driver.goto(page.url.as_str()).await?;
-        page.phase("bad-url").await?;
+        page.wait_for_phase("bad-url").await?;
         let text = page.text(&by("blocked-message")).await?;
         for name in ["embed", "theme", "lang"] {
             ensure!(text.contains(name), "{name} is not named in {text:?}");
@@ -154,7 +157,7 @@ async fn malicious_url_values_show_errors_and_start_nothing() -> Result<()> {
         let images: u32 = page
             .script("return document.querySelectorAll('img').length", &[])
             .await?;
-        ensure!(images == 0, "the value became a part of the page");
+        ensure!(images == 0, "the value was injected as HTML");
         let disks: Option<String> = page
             .script("return document.documentElement.dataset.disks ?? null", &[])
             .await?;

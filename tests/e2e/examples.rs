@@ -16,21 +16,21 @@ const PAGE_UP: &str = "\u{e00e}";
 const ARROW_LEFT: &str = "\u{e012}";
 
 /// Placeholder for the playground URL in the built examples.
-const YOURS: &str = "https://your.host/playground/";
+const PLACEHOLDER_URL: &str = "https://your.host/playground/";
 
 /// Waits until the cluster of the element `a[0]` is ready, and returns its number of stores.
-const STORES: &str = "
+const COUNT_STORES: &str = "
     await customElements.whenDefined('raft-playground');
     return (await document.querySelector(a[0]).ask('state')).stores.length;";
 
 /// Collects all files under a directory, keyed by relative path.
-fn files(folder: &Path, above: &str, found: &mut BTreeMap<String, Vec<u8>>) -> Result<()> {
-    for entry in std::fs::read_dir(folder)? {
+fn collect_files(dir: &Path, prefix: &str, found: &mut BTreeMap<String, Vec<u8>>) -> Result<()> {
+    for entry in std::fs::read_dir(dir)? {
         let path = entry?.path();
         let name = path.file_name().unwrap_or_default().to_string_lossy();
-        let name = format!("{above}/{name}");
+        let name = format!("{prefix}/{name}");
         if path.is_dir() {
-            files(&path, &name, found)?;
+            collect_files(&path, &name, found)?;
         } else {
             found.insert(name, std::fs::read(&path)?);
         }
@@ -39,22 +39,24 @@ fn files(folder: &Path, above: &str, found: &mut BTreeMap<String, Vec<u8>>) -> R
 }
 
 /// Serves the examples, and opens one of them.
-async fn example(bench: &Fixture, path: &str) -> Result<(Server, Page)> {
-    let folder = std::env::var_os("E2E_EXAMPLES").context("E2E_EXAMPLES names no folder")?;
+async fn open_example(fixture: &Fixture, path: &str) -> Result<(Server, Page)> {
+    let dir = std::env::var_os("E2E_EXAMPLES").context("E2E_EXAMPLES is not set")?;
     let mut pages = BTreeMap::new();
-    files(&PathBuf::from(folder), "", &mut pages)?;
+    collect_files(&PathBuf::from(dir), "", &mut pages)?;
     for (name, bytes) in &mut pages {
         if name.ends_with(".html") {
             let text = String::from_utf8_lossy(bytes);
-            *bytes = text.replace(YOURS, &bench.server.url("/")).into_bytes();
+            *bytes = text
+                .replace(PLACEHOLDER_URL, &fixture.server.url("/"))
+                .into_bytes();
         }
     }
     let site = Hosting {
         pages,
         ..Hosting::default()
     };
-    let site = bench.host(site).await?;
-    let session = bench.browser(&Options::default()).await?;
+    let site = fixture.serve(site).await?;
+    let session = fixture.browser(&Options::default()).await?;
     let page = Page::new(session, &site.url(path));
     page.session.driver.goto(page.url.as_str()).await?;
     Ok((site, page))
@@ -62,17 +64,21 @@ async fn example(bench: &Fixture, path: &str) -> Result<(Server, Page)> {
 
 #[tokio::test]
 async fn plain_html_example_runs() -> Result<()> {
-    run_parallel(|bench| async move {
-        let (_site, page) = example(&bench, "/course.html").await?;
-        ensure!(page.task::<u64>(STORES, &[json!("#election")]).await? == 3);
+    run_parallel(|fixture| async move {
+        let (_site, page) = open_example(&fixture, "/course.html").await?;
+        ensure!(
+            page.task::<u64>(COUNT_STORES, &[json!("#election")])
+                .await?
+                == 3
+        );
         let scroll = "document.querySelector('#task').scrollIntoView(); return null";
         page.script::<Value>(scroll, &[]).await?;
-        let first = "return (await document.querySelector('#task').ask('state')).term";
-        ensure!(page.task::<u64>(first, &[]).await? == 1);
+        let term = "return (await document.querySelector('#task').ask('state')).term";
+        ensure!(page.task::<u64>(term, &[]).await? == 1);
         let scroll = "document.querySelector('[scenario=figure-8]').scrollIntoView(); return null";
         page.script::<Value>(scroll, &[]).await?;
         ensure!(
-            page.task::<u64>(STORES, &[json!("[scenario=figure-8]")])
+            page.task::<u64>(COUNT_STORES, &[json!("[scenario=figure-8]")])
                 .await?
                 == 5
         );
@@ -83,10 +89,10 @@ async fn plain_html_example_runs() -> Result<()> {
 
 #[tokio::test]
 async fn reveal_js_example_fits_and_forwards_keys() -> Result<()> {
-    run_parallel(|bench| async move {
-        let (_site, page) = example(&bench, "/slides.html#/1").await?;
+    run_parallel(|fixture| async move {
+        let (_site, page) = open_example(&fixture, "/slides.html#/1").await?;
         ensure!(
-            page.task::<u64>(STORES, &[json!("raft-playground")])
+            page.task::<u64>(COUNT_STORES, &[json!("raft-playground")])
                 .await?
                 == 5
         );
@@ -101,25 +107,25 @@ async fn reveal_js_example_fits_and_forwards_keys() -> Result<()> {
         let driver = &page.session.driver;
         let slide = "return Reveal.getIndices().h";
         let slides = driver.current_url().await?;
-        for (key, wanted) in [(PAGE_UP, 0), (PAGE_DOWN, 2), (ARROW_LEFT, 0)] {
+        for (key, expected) in [(PAGE_UP, 0), (PAGE_DOWN, 2), (ARROW_LEFT, 0)] {
             driver.enter_frame(0).await?;
             // Firefox's driver sometimes misses a click in a frame that the deck has scaled.
             let store = by("store").with("store", "3");
             page.find(&store).await?;
             let focus = "window.focus(); document.querySelector(arguments[0]).focus(); return null";
-            let with = [json!(store.to_string())];
-            page.script::<Value>(focus, &with).await?;
+            let args = [json!(store.to_string())];
+            page.script::<Value>(focus, &args).await?;
             press(&page, key).await?;
             driver.enter_default_frame().await?;
-            until(format!("slide {wanted} is shown"), TIMEOUT, || async {
-                Ok((page.script::<u64>(slide, &[]).await? == wanted).then_some(()))
+            until(format!("slide {expected} is shown"), TIMEOUT, || async {
+                Ok((page.script::<u64>(slide, &[]).await? == expected).then_some(()))
             })
             .await?;
             // Use a fresh embed for the next key. A reload could open the other slide, because the
             // deck updates the URL after a delay.
             driver.goto("about:blank").await?;
             driver.goto(slides.as_str()).await?;
-            page.task::<u64>(STORES, &[json!("raft-playground")])
+            page.task::<u64>(COUNT_STORES, &[json!("raft-playground")])
                 .await?;
         }
         Ok(())
@@ -131,27 +137,27 @@ async fn reveal_js_example_fits_and_forwards_keys() -> Result<()> {
 async fn notebook_example_shows_manual_figure() -> Result<()> {
     let notebook: Value = serde_json::from_str(include_str!("../../www/examples/notebook.ipynb"))?;
     let lines: Vec<String> = serde_json::from_value(notebook["cells"][1]["source"].clone())?;
-    let code = lines.concat().replace("../", YOURS);
+    let code = lines.concat().replace("../", PLACEHOLDER_URL);
     let (_, code) = code
         .split_once("from IPython")
-        .context("the cell imports nothing")?;
+        .context("the cell has no IPython import")?;
     ensure!(crate::instructors::MANUAL.contains(code), "{code}");
-    run_parallel(|bench| async move {
-        let (_site, page) = example(&bench, "/notebook.html").await?;
+    run_parallel(|fixture| async move {
+        let (_site, page) = open_example(&fixture, "/notebook.html").await?;
         page.session.driver.enter_frame(0).await?;
         let crashed = by("store").with("store", "5");
-        page.data_is(&crashed, "life", "crashed").await
+        page.wait_for_data(&crashed, "life", "crashed").await
     })
     .await
 }
 
 #[tokio::test]
-#[ignore = "needs mdBook"]
+#[ignore = "requires mdBook"]
 async fn mdbook_example_runs() -> Result<()> {
-    run_parallel(|bench| async move {
-        let (_site, page) = example(&bench, "/book/election.html").await?;
+    run_parallel(|fixture| async move {
+        let (_site, page) = open_example(&fixture, "/book/election.html").await?;
         ensure!(
-            page.task::<u64>(STORES, &[json!("main raft-playground")])
+            page.task::<u64>(COUNT_STORES, &[json!("main raft-playground")])
                 .await?
                 == 3
         );
@@ -162,10 +168,10 @@ async fn mdbook_example_runs() -> Result<()> {
 
 #[tokio::test]
 async fn embed_form_generates_matching_snippet() -> Result<()> {
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         // Unlike the other examples, the form is a page of the playground itself.
-        let session = bench.browser(&Options::default()).await?;
-        let page = Page::new(session, &bench.server.url("/examples/build.html"));
+        let session = fixture.browser(&Options::default()).await?;
+        let page = Page::new(session, &fixture.server.url("/examples/build.html"));
         page.session.driver.goto(page.url.as_str()).await?;
         let choose = "const [name, value] = arguments;
             const field = document.querySelector(`[name=${name}]`);
@@ -173,26 +179,26 @@ async fn embed_form_generates_matching_snippet() -> Result<()> {
             field.dispatchEvent(new Event('change', { bubbles: true }));
             return [document.getElementById('lines').textContent, field.checkVisibility()];";
         let choose = async |name: &str, value: &str| {
-            let with = [json!(name), json!(value)];
-            page.script::<(String, bool)>(choose, &with).await
+            let args = [json!(name), json!(value)];
+            page.script::<(String, bool)>(choose, &args).await
         };
-        let (lines, _) = choose("scenario", "election").await?;
+        let (snippet, _) = choose("scenario", "election").await?;
         ensure!(
-            lines.contains(r#"<raft-playground scenario="election""#),
-            "{lines}"
+            snippet.contains(r#"<raft-playground scenario="election""#),
+            "{snippet}"
         );
         ensure!(
-            page.task::<u64>(STORES, &[json!("#shown raft-playground")])
+            page.task::<u64>(COUNT_STORES, &[json!("#shown raft-playground")])
                 .await?
                 == 5
         );
 
         choose("scenario", "link").await?;
-        let (lines, is_visible) = choose("link", "https://your.host/#run=1").await?;
-        ensure!(is_visible && !lines.contains("scenario"), "{lines}");
+        let (snippet, is_visible) = choose("link", "https://your.host/#run=1").await?;
+        ensure!(is_visible && !snippet.contains("scenario"), "{snippet}");
         ensure!(
-            lines.contains(r#"link="https://your.host/#run=1""#),
-            "{lines}"
+            snippet.contains(r#"link="https://your.host/#run=1""#),
+            "{snippet}"
         );
         Ok(())
     })

@@ -8,13 +8,13 @@ use types::{
     store::Command,
 };
 
-use crate::rows::{press, select};
+use crate::rows::{press, select_store};
 
-async fn reasons(page: &Page, wanted: &[&str]) -> Result<()> {
-    let what = format!("the reasons contain {wanted:?}");
+async fn wait_for_reasons(page: &Page, expected: &[&str]) -> Result<()> {
+    let what = format!("the reasons contain {expected:?}");
     until(what, TIMEOUT, || async {
-        let told = page.text(&by("why-reasons")).await.unwrap_or_default();
-        let has_all = wanted.iter().all(|part| told.contains(part));
+        let text = page.text(&by("why-reasons")).await.unwrap_or_default();
+        let has_all = expected.iter().all(|part| text.contains(part));
         Ok(has_all.then_some(()))
     })
     .await
@@ -22,14 +22,14 @@ async fn reasons(page: &Page, wanted: &[&str]) -> Result<()> {
 
 #[tokio::test]
 async fn page_explains_finished_and_pending_writes() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("&stores=3&replicas=3").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&stores=3&replicas=3").await?;
         let leader = page.leader().await?.id;
-        page.put("colour", "red").await?;
+        page.put("color", "red").await?;
         page.click(&by("dock-client")).await?;
         page.click(&by("why-operation")).await?;
-        let told = leader.to_string();
-        reasons(&page, &["sent put colour = red", &told, "It is committed."]).await?;
+        let name = leader.to_string();
+        wait_for_reasons(&page, &["sent put color = red", &name, "It is committed."]).await?;
         page.click(&by("why-close")).await?;
         let others = page.frame().await?.stores;
         for store in others.iter().filter(|store| store.id != leader) {
@@ -37,56 +37,56 @@ async fn page_explains_finished_and_pending_writes() -> Result<()> {
             page.wait_for_state(store.id, &ProcessStatus::Crashed)
                 .await?;
         }
-        page.submit(Command::put("colour", "blue"), None).await?;
+        page.submit(Command::put("color", "blue"), None).await?;
         // The newest operation comes first.
         let has_entry = |frame: &Frame| {
             let mut stores = frame.stores.iter();
-            let leads = stores.find(|store| store.id == leader)?;
-            (leads.last.index > leads.commit).then_some(())
+            let leader_frame = stores.find(|store| store.id == leader)?;
+            (leader_frame.last.index > leader_frame.commit).then_some(())
         };
-        page.frame_with("the leader has an entry more", has_entry)
+        page.frame_with("the leader has an uncommitted entry", has_entry)
             .await?;
         page.click(&by("why-operation")).await?;
-        reasons(&page, &["on 1 of 3 disks", "once 2 disks have it"]).await
+        wait_for_reasons(&page, &["on 1 of 3 disks", "once 2 disks have it"]).await
     })
     .await
 }
 
 #[tokio::test]
 async fn vote_and_disabled_command_link_to_causing_crash() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("&stores=3&replicas=3").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&stores=3&replicas=3").await?;
         let first = page.leader().await?.id;
         page.crash(first).await?;
         page.wait_for_state(first, &ProcessStatus::Crashed).await?;
         let second = page.leader().await?.id;
         let stores = page.frame().await?.stores.into_iter().map(|store| store.id);
         let mut others = stores.filter(|id| ![first, second].contains(id));
-        select(&page, others.next().context("there are three")?).await?;
+        select_store(&page, others.next().context("no third store")?).await?;
         page.click(&by("tab-raft")).await?;
         page.click(&by("why-vote")).await?;
         let crash = format!("You crashed {first}");
-        reasons(&page, &[&crash, &format!("voted for {second}"), "Its log"]).await?;
+        wait_for_reasons(&page, &[&crash, &format!("voted for {second}"), "Its log"]).await?;
         page.click(&by("why-close")).await?;
         press(&page, "/").await?;
         page.fill(&by("search-text"), &format!("pause {first}"))
             .await?;
         page.click(&by("search-hit").with("hit", "pause")).await?;
-        reasons(&page, &[&crash]).await
+        wait_for_reasons(&page, &[&crash]).await
     })
     .await
 }
 
 #[tokio::test]
 async fn buggy_run_is_compared_with_correct_run() -> Result<()> {
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         // The user's own cluster has no leader yet.
-        let page = bench
+        let page = fixture
             .page("&bug=vote_given_before_it_is_durable&paused=1")
             .await?;
         page.click(&by("bug-compare")).await?;
-        let told = page.text(&by("compare-difference")).await?;
-        ensure!(told.contains("First difference at 2."), "{told}");
+        let text = page.text(&by("compare-difference")).await?;
+        ensure!(text.contains("First difference at 2."), "{text}");
         page.click(&by("compare-close")).await?;
         page.find(&by("past")).await?;
         // The user can then inject the bug into their own cluster.
@@ -99,11 +99,12 @@ async fn buggy_run_is_compared_with_correct_run() -> Result<()> {
 
 #[tokio::test]
 async fn simulated_cluster_continues_on_real_disks() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("&stores=3&replicas=3").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&stores=3&replicas=3").await?;
         let leader = page.leader().await?.id;
-        page.put("colour", "red").await?;
-        page.data_is(&by("disks"), "value", "simulated").await?;
+        page.put("color", "red").await?;
+        page.wait_for_data(&by("disks"), "value", "simulated")
+            .await?;
         page.crash(leader).await?;
         page.leader().await?;
         page.start(leader).await?;
@@ -113,9 +114,10 @@ async fn simulated_cluster_continues_on_real_disks() -> Result<()> {
         page.click(&by("search-hit").with("hit", "real-disks"))
             .await?;
         page.click(&by("confirm-yes")).await?;
-        page.data_is(&by("disks"), "value", "indexeddb").await?;
+        page.wait_for_data(&by("disks"), "value", "indexeddb")
+            .await?;
         page.leader().await?;
-        ensure!(page.get("colour").await? == Some("red".to_owned()));
+        ensure!(page.get("color").await? == Some("red".to_owned()));
         Ok(())
     })
     .await

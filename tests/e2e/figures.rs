@@ -12,37 +12,37 @@ use anyhow::{Context, Result, ensure};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tests::harness::{
-    Fixture, Hosting, Kind, ONE_REGION, Options, Page, SIMULATED, Server, Session, by,
-    run_exclusive, run_parallel, say, target,
+    Fixture, Hosting, Kind, ONE_REGION, Options, Page, SIMULATED, Server, Session, by, log_line,
+    run_exclusive, run_parallel, target,
 };
 use types::verdict::HistoryVerdict;
 use types::{action::Action, frame::ProcessStatus, store::Command, workload::Workload};
 
 use crate::own_raft;
 
-/// How often each time is measured. The result is the median.
-const TIMES: usize = 10;
+/// Number of samples per timing. The result is the median.
+const SAMPLES: usize = 10;
 /// How many keys are written while memory is measured.
-const KEYS: usize = 50;
+const KEY_COUNT: usize = 50;
 /// Number of seeks measured for each kind of moment.
-const LOOKS: u64 = 40;
+const SEEK_COUNT: u64 = 40;
 /// How long CPU usage is measured, and how long layouts are counted in other runs.
-const SPAN: Duration = Duration::from_secs(6);
-const SHORT_SPAN: Duration = Duration::from_secs(2);
+const SAMPLE_WINDOW: Duration = Duration::from_secs(6);
+const SHORT_SAMPLE_WINDOW: Duration = Duration::from_secs(2);
 /// Measurement time for a hidden page, where an idle cluster is suspended after ten seconds.
-const HIDDEN_SPAN: Duration = Duration::from_secs(20);
+const HIDDEN_SAMPLE_WINDOW: Duration = Duration::from_secs(20);
 /// Time by which a first visit has cached the page for offline use.
-const COPIED: Duration = Duration::from_secs(40);
+const OFFLINE_CACHE_DELAY: Duration = Duration::from_secs(40);
 /// Requests are counted until this long after the first leader is elected.
-const FETCHED: Duration = Duration::from_secs(30);
+const REQUEST_WINDOW: Duration = Duration::from_secs(30);
 /// Maximum number of requests in that period.
-const REQUESTS_MAX: usize = 50;
+const MAX_REQUESTS: usize = 50;
 /// Maximum layouts and style recalculations per second on a paused page.
-const PAUSED_MAX: f64 = 5.0;
+const MAX_PAUSED_LAYOUT_RATE: f64 = 5.0;
 
 /// Waits in the page until it shows a leader. Returns the milliseconds since navigation, and what
 /// the page had fetched when it drew the stage.
-const UNTIL_LEADER: &str = "
+const WAIT_FOR_LEADER: &str = "
     const leads = (store) => store.role === 'Leader' && store.life === 'Up';
     const seen = {};
     for (;;) {
@@ -61,13 +61,13 @@ const UNTIL_LEADER: &str = "
     }";
 
 /// Starts the crashed store `a[0]`, and returns the milliseconds until it is up.
-const RESTART: &str = "
+const RESTART_STORE: &str = "
     const started = performance.now();
     await window.playground.act(JSON.stringify({ Start: { store: a[0] } }));
     for (;;) {
         const frame = JSON.parse(window.playground.frame());
         if (frame.stores.find((store) => store.id === a[0]).life === 'Up') break;
-        if (performance.now() > started + 30000) throw new Error('not up');
+        if (performance.now() > started + 30000) throw new Error('restart timed out');
         await new Promise((resolve) => setTimeout(resolve, 4));
     }
     return performance.now() - started;";
@@ -78,21 +78,21 @@ const COUNT_FRAMES: &str = "
     const next = () => { window.frames_drawn += 1; requestAnimationFrame(next); };
     requestAnimationFrame(next);";
 
-/// Submits the commands `a[0]` repeatedly, twenty times a second, until `window.is_written`.
-const WRITE: &str = "
+/// Submits the commands `a[0]` repeatedly, twenty times a second, until `window.stop_writes`.
+const START_WRITES: &str = "
     let nth = 0;
     const next = async () => {
-        if (window.is_written) return;
+        if (window.stop_writes) return;
         await window.playground.act(a[0][nth++ % a[0].length]);
         setTimeout(next, 50);
     };
     await next();";
 
 /// Returns the count from [`COUNT_FRAMES`].
-const FRAMES: &str = "return window.frames_drawn ?? 0";
+const GET_FRAME_COUNT: &str = "return window.frames_drawn ?? 0";
 
 /// Seeks to each moment in `a[0]` and returns how long each seek took.
-const LOOK_BACK: &str = "
+const TIME_SEEKS: &str = "
     const times = [];
     for (const to of a[0]) {
         const started = performance.now();
@@ -104,7 +104,7 @@ const LOOK_BACK: &str = "
 
 /// Drops a log of `a[0]` megabytes on the page: state lines with many elections, and free text.
 /// Returns the milliseconds until it is fully checked.
-const READ_LOG: &str = "
+const TIME_LOG_CHECK: &str = "
     const parts = [];
     for (let nth = 0, size = 0; size < a[0] * 1e6; nth += 9) {
         const term = nth / 9 + 1;
@@ -129,12 +129,12 @@ const READ_LOG: &str = "
         const is_read = report?.textContent.includes(`${a[0]} MB.log`)
             && !report.parentElement.querySelector('progress');
         if (is_read) return performance.now() - started;
-        if (performance.now() > started + 60000) throw new Error('not read');
+        if (performance.now() > started + 60000) throw new Error('log check timed out');
         await new Promise((resolve) => setTimeout(resolve, 20));
     }";
 
 /// Durations of tasks longer than 50 ms between the first and the tenth second, in milliseconds.
-const LONG_TASKS: &str = "
+const GET_LONG_TASKS: &str = "
     const tasks = [];
     const observer = new PerformanceObserver((list) => tasks.push(...list.getEntries()));
     observer.observe({ type: 'longtask', buffered: true });
@@ -144,7 +144,7 @@ const LONG_TASKS: &str = "
     return tasks.filter(early).map((task) => task.duration);";
 
 /// Sets `window.opened` to the milliseconds from choosing a file until its run is drawn.
-const TIME_OPENING: &str = "
+const TIME_RUN_LOAD: &str = "
     window.opened = new Promise((resolve) => document.addEventListener('change', async () => {
         const started = performance.now();
         const isDrawn = () => document.querySelector('[data-testid=lane]');
@@ -154,7 +154,7 @@ const TIME_OPENING: &str = "
 
 /// Zooms the timeline out to 2 pixels per second, and clicks it at the offsets `a[0]` from its end,
 /// in seconds. Returns how long each moment took to draw.
-const GO_ON_STAGE: &str = "
+const TIME_TIMELINE_SEEKS: &str = "
     for (let nth = 0; nth < 15; nth++) {
         document.querySelector('[data-testid=timeline-smaller]').click();
         await new Promise(requestAnimationFrame);
@@ -177,7 +177,7 @@ const GO_ON_STAGE: &str = "
 
 /// Milliseconds since navigation.
 #[derive(Debug, Deserialize)]
-struct Opening {
+struct LoadTimings {
     stage: f64,
     open: f64,
     leader: f64,
@@ -186,7 +186,7 @@ struct Opening {
 }
 
 /// How long to write before measuring memory, or `None` if timings are not measured.
-pub(crate) fn writing_time() -> Option<Duration> {
+pub(crate) fn write_duration() -> Option<Duration> {
     let seconds = std::env::var("E2E_WRITING_SECONDS").ok()?;
     seconds.parse().ok().map(Duration::from_secs)
 }
@@ -197,7 +197,7 @@ where
     F: FnOnce(Arc<Fixture>) -> Fut,
     Fut: Future<Output = Result<()>>,
 {
-    match writing_time() {
+    match write_duration() {
         Some(_) => run_exclusive(body).await,
         None => run_parallel(body).await,
     }
@@ -214,14 +214,14 @@ fn median(times: impl Iterator<Item = f64>) -> f64 {
     }
 }
 
-/// A measured number.
-pub(crate) struct Measured {
+/// A named benchmark result.
+pub(crate) struct Measurement {
     pub(crate) name: &'static str,
     pub(crate) value: f64,
     pub(crate) unit: &'static str,
 }
 
-impl Measured {
+impl Measurement {
     pub(crate) const fn ms(name: &'static str, value: f64) -> Self {
         Self::new(name, value, "ms")
     }
@@ -231,76 +231,83 @@ impl Measured {
     }
 }
 
-/// Prints figures and saves them. `more` distinguishes the file from those of other tests.
-pub(crate) fn write(bench: &Fixture, more: &str, figures: &[Measured]) -> Result<()> {
+/// Prints figures and saves them. `suffix` distinguishes the file from those of other tests.
+pub(crate) fn save_measurements(
+    fixture: &Fixture,
+    suffix: &str,
+    figures: &[Measurement],
+) -> Result<()> {
     let list: Vec<Value> = figures
         .iter()
-        .map(|Measured { name, value, unit }| {
+        .map(|Measurement { name, value, unit }| {
             let value = (value * 10.0).round() / 10.0;
             json!({ "name": name, "value": value, "unit": unit, "reference": null, "ratio": null })
         })
         .collect();
-    for Measured { name, value, unit } in figures {
-        say(&format!("{}: {name}: {value:.1} {unit}", bench.kind.name()));
+    for Measurement { name, value, unit } in figures {
+        log_line(&format!(
+            "{}: {name}: {value:.1} {unit}",
+            fixture.kind.name()
+        ));
     }
-    keep(&format!("{}{more}", bench.kind.name()), &json!(list))
+    save_json(&format!("{}{suffix}", fixture.kind.name()), &json!(list))
 }
 
-fn keep(name: &str, value: &Value) -> Result<()> {
-    let folder = match std::env::var_os("E2E_BENCH") {
-        Some(folder) => PathBuf::from(folder),
+fn save_json(name: &str, value: &Value) -> Result<()> {
+    let dir = match std::env::var_os("E2E_BENCH") {
+        Some(dir) => PathBuf::from(dir),
         None => target("bench")?,
     };
-    let file = folder.join(format!("{name}.json"));
+    let file = dir.join(format!("{name}.json"));
     let text = serde_json::to_string_pretty(value)?;
     std::fs::write(&file, text).with_context(|| format!("cannot write {}", file.display()))
 }
 
 #[tokio::test]
 async fn measure_first_election_and_store_restart() -> Result<()> {
-    measure(|bench| async move {
-        let times = writing_time().map_or(1, |_| TIMES);
-        let session = bench.browser(&Options::default()).await?;
-        let mut openings: Vec<Opening> = Vec::new();
-        for time in 0..times {
-            let cluster = bench.cluster(&format!("n{time}"));
-            let url = bench.server.url(&format!(
-                "/?hooks=1&seed={time}&cluster={cluster}{ONE_REGION}"
-            ));
+    measure(|fixture| async move {
+        let samples = write_duration().map_or(1, |_| SAMPLES);
+        let session = fixture.browser(&Options::default()).await?;
+        let mut loads: Vec<LoadTimings> = Vec::new();
+        for i in 0..samples {
+            let cluster = fixture.cluster(&format!("n{i}"));
+            let url = fixture
+                .server
+                .url(&format!("/?hooks=1&seed={i}&cluster={cluster}{ONE_REGION}"));
             session.driver.goto(url.as_str()).await?;
             let page = Page::new(session.clone(), &url);
-            openings.push(page.task(UNTIL_LEADER, &[]).await?);
+            loads.push(page.task(WAIT_FOR_LEADER, &[]).await?);
         }
-        let page = Page::new(session.clone(), &bench.page_url(""));
+        let page = Page::new(session.clone(), &fixture.page_url(""));
         page.open().await?;
         let first = page.leader().await?.id;
         let followers = page.frame().await?.stores.into_iter().map(|store| store.id);
         let victims: Vec<_> = followers.filter(|store| *store != first).collect();
         page.put("some", "data").await?;
         let mut restart = Vec::new();
-        for time in 0..times {
-            let victim = victims[time % victims.len()];
+        for i in 0..samples {
+            let victim = victims[i % victims.len()];
             page.crash(victim).await?;
             page.wait_for_state(victim, &ProcessStatus::Crashed).await?;
-            restart.push(page.task(RESTART, &[json!(victim.get())]).await?);
+            restart.push(page.task(RESTART_STORE, &[json!(victim.get())]).await?);
         }
-        if writing_time().is_none() {
+        if write_duration().is_none() {
             return Ok(());
         }
-        let of = |time: fn(&Opening) -> f64| median(openings.iter().map(time));
+        let median_of = |field: fn(&LoadTimings) -> f64| median(loads.iter().map(field));
         let figures = [
-            Measured::ms("stage drawn", of(|opening| opening.stage)),
-            Measured::ms("cluster open", of(|opening| opening.open)),
-            Measured::ms("leader seen", of(|opening| opening.leader)),
-            Measured::ms("restart of a crashed store", median(restart.into_iter())),
+            Measurement::ms("stage drawn", median_of(|timings| timings.stage)),
+            Measurement::ms("cluster open", median_of(|timings| timings.open)),
+            Measurement::ms("leader seen", median_of(|timings| timings.leader)),
+            Measurement::ms("restart of a crashed store", median(restart.into_iter())),
         ];
-        write(&bench, "", &figures)
+        save_measurements(&fixture, "", &figures)
     })
     .await
 }
 
-/// The work of the browser's main thread and of all its processes during a measurement.
-struct Work {
+/// The CPU and rendering cost of a page during a measurement.
+struct PageCost {
     /// CPU usage of all processes, in percent of one core.
     load: f64,
     /// Main thread time per drawn frame, in milliseconds.
@@ -311,15 +318,21 @@ struct Work {
     styles: f64,
 }
 
-impl Work {
-    async fn of(page: &Page, session: &Session) -> Result<Self> {
-        let span = writing_time().map_or(SHORT_SPAN, |_| SPAN);
-        let (before, first): (_, f64) = (session.metrics().await?, page.script(FRAMES, &[]).await?);
-        let load = session.load(span).await;
-        let (after, last): (_, f64) = (session.metrics().await?, page.script(FRAMES, &[]).await?);
+impl PageCost {
+    async fn sample(page: &Page, session: &Session) -> Result<Self> {
+        let window = write_duration().map_or(SHORT_SAMPLE_WINDOW, |_| SAMPLE_WINDOW);
+        let (before, first): (_, f64) = (
+            session.metrics().await?,
+            page.script(GET_FRAME_COUNT, &[]).await?,
+        );
+        let load = session.cpu_usage(window).await;
+        let (after, last): (_, f64) = (
+            session.metrics().await?,
+            page.script(GET_FRAME_COUNT, &[]).await?,
+        );
         let value = |name: &str| {
-            let of = |metrics: &BTreeMap<String, f64>| metrics.get(name).copied();
-            of(&after).unwrap_or_default() - of(&before).unwrap_or_default()
+            let get = |metrics: &BTreeMap<String, f64>| metrics.get(name).copied();
+            get(&after).unwrap_or_default() - get(&before).unwrap_or_default()
         };
         let seconds = value("Timestamp").max(f64::MIN_POSITIVE);
         Ok(Self {
@@ -334,140 +347,141 @@ impl Work {
 
 /// Starts a Chromium with background throttling, and a dedicated server. Returns `None` for
 /// Firefox, which does not report layouts and shares its processes between pages.
-async fn measured(bench: &Fixture) -> Result<Option<(Arc<Session>, Server)>> {
-    if bench.kind != Kind::Chromium {
+async fn start_chromium(fixture: &Fixture) -> Result<Option<(Arc<Session>, Server)>> {
+    if fixture.kind != Kind::Chromium {
         return Ok(None);
     }
     let options = Options {
-        sleepy: true,
+        throttle_background: true,
         ..Options::default()
     };
-    let session = bench.browser(&options).await?;
-    Ok(Some((session, bench.host(Hosting::default()).await?)))
+    let session = fixture.browser(&options).await?;
+    Ok(Some((session, fixture.serve(Hosting::default()).await?)))
 }
 
 /// Opens a cluster with the default settings, and waits for its leader.
-async fn shown(
-    bench: &Fixture,
+async fn open_cluster(
+    fixture: &Fixture,
     (session, server): &(Arc<Session>, Server),
     stores: u32,
-) -> Result<(Page, Opening)> {
-    let cluster = bench.cluster(&format!("n{stores}"));
+) -> Result<(Page, LoadTimings)> {
+    let cluster = fixture.cluster(&format!("n{stores}"));
     let url = server.url(&format!("/?hooks=1&stores={stores}&cluster={cluster}"));
     session.driver.goto(url.as_str()).await?;
     let page = Page::new(session.clone(), &url);
-    let opening = page.task(UNTIL_LEADER, &[]).await?;
-    Ok((page, opening))
+    let timings = page.task(WAIT_FOR_LEADER, &[]).await?;
+    Ok((page, timings))
 }
 
-const fn percent(name: &'static str, value: f64) -> Measured {
-    Measured::new(name, value, "% of a core")
+const fn percent(name: &'static str, value: f64) -> Measurement {
+    Measurement::new(name, value, "% of a core")
 }
 
-const fn per_second(name: &'static str, value: f64) -> Measured {
-    Measured::new(name, value, "per second")
+const fn per_second(name: &'static str, value: f64) -> Measurement {
+    Measurement::new(name, value, "per second")
 }
 
-/// The paths that a visitor's page has requested.
-fn requested(server: &Server) -> Result<Vec<String>> {
+/// Returns the requested paths, excluding test hooks. Fails if there are too many.
+fn checked_request_paths(server: &Server) -> Result<Vec<String>> {
     let all = server.requests().into_iter().map(|request| request.path);
-    let all: Vec<String> = all.filter(|path| is_for_visitors(path)).collect();
-    ensure!(all.len() <= REQUESTS_MAX, "{} requests: {all:?}", all.len());
+    let all: Vec<String> = all.filter(|path| is_production_path(path)).collect();
+    ensure!(all.len() <= MAX_REQUESTS, "{} requests: {all:?}", all.len());
     Ok(all)
 }
 
 /// Only tests load the hooks.
-fn is_for_visitors(path: &str) -> bool {
+fn is_production_path(path: &str) -> bool {
     !path.starts_with("/hooks")
 }
 
 #[tokio::test]
 async fn initial_load_makes_few_requests() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.live_page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.live_page("").await?;
         page.leader().await?;
         // The page loads the rest when the cluster runs.
         tokio::time::sleep(Duration::from_secs(2)).await;
-        requested(&bench.server).map(drop)
+        checked_request_paths(&fixture.server).map(drop)
     })
     .await
 }
 
 #[tokio::test]
-#[ignore = "half a minute of a visit"]
+#[ignore = "slow: measures for 30 seconds"]
 async fn measure_open_page_requests_and_cost() -> Result<()> {
-    measure(|bench| async move {
-        let Some(place) = measured(&bench).await? else {
+    measure(|fixture| async move {
+        let Some(browser) = start_chromium(&fixture).await? else {
             return Ok(());
         };
-        let (session, server) = &place;
-        let (page, opening) = shown(&bench, &place, 5).await?;
-        let led = Instant::now();
-        let mut figures = match writing_time() {
-            Some(_) => work_of_a_shown_page(&page, session).await?,
+        let (session, server) = &browser;
+        let (page, timings) = open_cluster(&fixture, &browser, 5).await?;
+        let elected_at = Instant::now();
+        let mut figures = match write_duration() {
+            Some(_) => measure_idle_page(&page, session).await?,
             None => Vec::new(),
         };
-        tokio::time::sleep(FETCHED.saturating_sub(led.elapsed())).await;
-        let mut until_stage = opening.fetched;
-        until_stage.retain(|path| is_for_visitors(path));
-        let fetched = json!({ "until_stage": until_stage, "all": requested(server)? });
-        keep("fetched", &fetched)?;
-        let Some(time) = writing_time() else {
+        tokio::time::sleep(REQUEST_WINDOW.saturating_sub(elected_at.elapsed())).await;
+        let mut until_stage = timings.fetched;
+        until_stage.retain(|path| is_production_path(path));
+        let fetched = json!({ "until_stage": until_stage, "all": checked_request_paths(server)? });
+        save_json("fetched", &fetched)?;
+        let Some(time) = write_duration() else {
             return Ok(());
         };
         let memory = || session.page_memory().unwrap_or_default();
-        figures.push(Measured::new("memory, at the start", memory(), "MB"));
+        figures.push(Measurement::new("memory, at the start", memory(), "MB"));
         write_for(&page, time).await?;
-        figures.push(Measured::new("memory, after writes", memory(), "MB"));
-        figures.extend(looks_back(&page).await?);
-        figures.push(Measured::new("memory, after looks back", memory(), "MB"));
-        write(&bench, "-page", &figures)
+        figures.push(Measurement::new("memory, after writes", memory(), "MB"));
+        figures.extend(measure_seeks(&page).await?);
+        figures.push(Measurement::new("memory, after seeks", memory(), "MB"));
+        save_measurements(&fixture, "-page", &figures)
     })
     .await
 }
 
 /// The cost of a visible page while the cluster only sends heartbeats.
-async fn work_of_a_shown_page(page: &Page, session: &Session) -> Result<Vec<Measured>> {
+async fn measure_idle_page(page: &Page, session: &Session) -> Result<Vec<Measurement>> {
     tokio::time::sleep(Duration::from_secs(10)).await;
-    let long: Vec<f64> = page.task(LONG_TASKS, &[]).await?;
-    let idle = Work::of(page, session).await?;
+    let long: Vec<f64> = page.task(GET_LONG_TASKS, &[]).await?;
+    let idle = PageCost::sample(page, session).await?;
     // Frames are counted separately, because requesting them makes the browser draw.
     page.task::<Value>(COUNT_FRAMES, &[]).await?;
-    let five = Work::of(page, session).await?;
+    let five = PageCost::sample(page, session).await?;
     let longest = long.iter().copied().fold(0.0, f64::max);
     Ok(vec![
-        percent("processors, idle", idle.load),
+        percent("CPU, idle", idle.load),
         per_second("layouts, idle", idle.layouts),
-        Measured::new("frames", five.frames, "per second, more is better"),
-        Measured::ms("main thread per frame, 5 stores", five.frame),
-        Measured::new(
+        Measurement::new("frames", five.frames, "per second, more is better"),
+        Measurement::ms("main thread per frame, 5 stores", five.frame),
+        Measurement::new(
             "long tasks after the first second",
             long.len() as f64,
             "tasks",
         ),
-        Measured::ms("longest task", longest),
+        Measurement::ms("longest task", longest),
     ])
 }
 
 /// Measures the replay worker's 95th percentile seek time. The cluster is paused, as it is whenever
 /// the user views the past.
-async fn looks_back(page: &Page) -> Result<Vec<Measured>> {
-    page.task::<Value>("window.is_written = true;", &[]).await?;
+async fn measure_seeks(page: &Page) -> Result<Vec<Measurement>> {
+    page.task::<Value>("window.stop_writes = true;", &[])
+        .await?;
     page.pause().await?;
     let now = page.frame().await?.now.get();
     let ago = |us: u64| json!({ "Time": now.saturating_sub(us) });
-    let near = (0..LOOKS).map(|nth| ago(nth * 7_919_000 % 10_000_000));
-    let far = (0..LOOKS).map(|nth| ago(nth * 79_190_000 % now));
-    let back = (0..LOOKS).map(|_| json!("Back"));
+    let near = (0..SEEK_COUNT).map(|i| ago(i * 7_919_000 % 10_000_000));
+    let far = (0..SEEK_COUNT).map(|i| ago(i * 79_190_000 % now));
+    let back = (0..SEEK_COUNT).map(|_| json!("Back"));
     let mut figures = vec![];
-    for (name, goals) in [
-        ("first look back", vec![ago(1_000_000)]),
-        ("a moment of the last ten seconds", near.collect()),
-        ("any moment", far.collect()),
+    for (name, targets) in [
+        ("first seek", vec![ago(1_000_000)]),
+        ("seek within the last ten seconds", near.collect()),
+        ("random seek", far.collect()),
         ("one step back", back.collect()),
     ] {
-        let times = page.task(LOOK_BACK, &[json!(goals)]).await?;
-        figures.push(Measured::ms(name, percentile_95(times)));
+        let times = page.task(TIME_SEEKS, &[json!(targets)]).await?;
+        figures.push(Measurement::ms(name, percentile_95(times)));
     }
     Ok(figures)
 }
@@ -479,62 +493,62 @@ fn percentile_95(mut times: Vec<f64>) -> f64 {
 
 /// Lets the page's client write for some time, and checks that the cluster keeps up.
 async fn write_for(page: &Page, time: Duration) -> Result<()> {
-    let put = |nth| Action::Submit {
-        command: Command::put(format!("key-{nth}"), "a value"),
+    let put = |i| Action::Submit {
+        command: Command::put(format!("key-{i}"), "a value"),
         via: None,
     };
-    let puts: Vec<String> = (0..KEYS)
-        .map(|nth| serde_json::to_string(&put(nth)))
+    let puts: Vec<String> = (0..KEY_COUNT)
+        .map(|i| serde_json::to_string(&put(i)))
         .collect::<Result<_, _>>()?;
-    page.task::<Value>(WRITE, &[json!(puts)]).await?;
+    page.task::<Value>(START_WRITES, &[json!(puts)]).await?;
     tokio::time::sleep(time).await;
     page.put("the last", "write").await
 }
 
 #[tokio::test]
 async fn measure_paused_hidden_and_large_cluster_cost() -> Result<()> {
-    measure(|bench| async move {
-        let Some(place) = measured(&bench).await? else {
+    measure(|fixture| async move {
+        let Some(browser) = start_chromium(&fixture).await? else {
             return Ok(());
         };
-        let session = &place.0;
-        let (page, _) = shown(&bench, &place, 5).await?;
+        let session = &browser.0;
+        let (page, _) = open_cluster(&fixture, &browser, 5).await?;
         page.pause().await?;
         tokio::time::sleep(Duration::from_secs(2)).await;
-        let work = Work::of(&page, session).await?;
+        let cost = PageCost::sample(&page, session).await?;
         ensure!(
-            work.layouts <= PAUSED_MAX && work.styles <= PAUSED_MAX,
+            cost.layouts <= MAX_PAUSED_LAYOUT_RATE && cost.styles <= MAX_PAUSED_LAYOUT_RATE,
             "a paused page has {} layouts and {} style recalculations per second",
-            work.layouts,
-            work.styles
+            cost.layouts,
+            cost.styles
         );
-        if writing_time().is_none() {
+        if write_duration().is_none() {
             return Ok(());
         }
-        tokio::time::sleep(COPIED).await;
-        let paused = session.load(SPAN).await;
+        tokio::time::sleep(OFFLINE_CACHE_DELAY).await;
+        let paused = session.cpu_usage(SAMPLE_WINDOW).await;
         page.play().await?;
         // Another visible tab would count, too.
         session.driver.minimize_window().await?;
         tokio::time::sleep(Duration::from_secs(12)).await;
-        let hidden = session.load(HIDDEN_SPAN).await;
+        let hidden = session.cpu_usage(HIDDEN_SAMPLE_WINDOW).await;
         session.driver.maximize_window().await?;
-        let (page, _) = shown(&bench, &place, 9).await?;
+        let (page, _) = open_cluster(&fixture, &browser, 9).await?;
         page.task::<Value>(COUNT_FRAMES, &[]).await?;
-        let nine = Work::of(&page, session).await?;
+        let nine = PageCost::sample(&page, session).await?;
         let mut figures = vec![
-            per_second("layouts, paused", work.layouts),
-            per_second("style recalculations, paused", work.styles),
-            percent("processors, paused", paused),
-            percent("processors, hidden", hidden),
-            Measured::ms("main thread per frame, 9 stores", nine.frame),
+            per_second("layouts, paused", cost.layouts),
+            per_second("style recalculations, paused", cost.styles),
+            percent("CPU, paused", paused),
+            percent("CPU, hidden", hidden),
+            Measurement::ms("main thread per frame, 9 stores", nine.frame),
         ];
-        let (page, _) = shown(&bench, &place, 5).await?;
+        let (page, _) = open_cluster(&fixture, &browser, 5).await?;
         for (name, size) in [("a log of 10 MB", 10), ("a log of 100 MB", 100)] {
-            let read = page.task(READ_LOG, &[json!(size)]).await?;
-            figures.push(Measured::ms(name, read));
+            let read = page.task(TIME_LOG_CHECK, &[json!(size)]).await?;
+            figures.push(Measurement::ms(name, read));
         }
-        write(&bench, "-rest", &figures)
+        save_measurements(&fixture, "-rest", &figures)
     })
     .await
 }
@@ -554,74 +568,74 @@ async fn mean_memory(session: &Session) -> f64 {
 }
 
 /// Memory retained after garbage collection, in MB. A leak would show up here.
-async fn kept_memory(session: &Session) -> Result<f64> {
-    let mut least = f64::MAX;
+async fn retained_memory(session: &Session) -> Result<f64> {
+    let mut min = f64::MAX;
     for _ in 0..COLLECTIONS {
         session.collect_garbage().await?;
         tokio::time::sleep(Duration::from_secs(1)).await;
-        least = least.min(session.page_memory().unwrap_or_default());
+        min = min.min(session.page_memory().unwrap_or_default());
     }
-    Ok(least)
+    Ok(min)
 }
 
 #[tokio::test]
 async fn measure_ten_minute_workload() -> Result<()> {
-    measure(|bench| async move {
-        let (Some(_), Some(place)) = (writing_time(), measured(&bench).await?) else {
+    measure(|fixture| async move {
+        let (Some(_), Some(browser)) = (write_duration(), start_chromium(&fixture).await?) else {
             return Ok(());
         };
-        let (session, (page, _)) = (&place.0, shown(&bench, &place, 5).await?);
+        let (session, (page, _)) = (&browser.0, open_cluster(&fixture, &browser, 5).await?);
         let workload = Workload {
             per_second: 50,
             write_percent: 100,
             ..Workload::default()
         };
         page.act(Action::Workload(Some(workload))).await?;
-        let began = Instant::now();
-        let until = |seconds| Duration::from_secs(seconds).saturating_sub(began.elapsed());
+        let started = Instant::now();
+        let until = |seconds| Duration::from_secs(seconds).saturating_sub(started.elapsed());
         tokio::time::sleep(until(110)).await;
         let early = mean_memory(session).await;
-        let early_kept = kept_memory(session).await?;
+        let early_retained = retained_memory(session).await?;
         page.task::<Value>(COUNT_FRAMES, &[]).await?;
-        let frames = Work::of(&page, session).await?.frames;
+        let frames = PageCost::sample(&page, session).await?.frames;
         tokio::time::sleep(until(600 - MEMORY_SAMPLES)).await;
         let late = mean_memory(session).await;
         let frame = page.frame().await?;
         ensure!(frame.checks.history.verdict == HistoryVerdict::Linearizable);
         let done = frame.load.done as f64;
-        let late_kept = kept_memory(session).await?;
+        let late_retained = retained_memory(session).await?;
         let figures = [
-            Measured::new("workload, writes in ten minutes", done, "more is better"),
-            Measured::new("workload, memory after two minutes", early, "MB"),
-            Measured::new("workload, memory after ten minutes", late, "MB"),
-            Measured::new("workload, kept after two minutes", early_kept, "MB"),
-            Measured::new("workload, kept after ten minutes", late_kept, "MB"),
-            Measured::new("workload, frames", frames, "per second, more is better"),
+            Measurement::new("workload, writes in ten minutes", done, "more is better"),
+            Measurement::new("workload, memory after two minutes", early, "MB"),
+            Measurement::new("workload, memory after ten minutes", late, "MB"),
+            Measurement::new("workload, retained after two minutes", early_retained, "MB"),
+            Measurement::new("workload, retained after ten minutes", late_retained, "MB"),
+            Measurement::new("workload, frames", frames, "per second, more is better"),
         ];
-        write(&bench, "-workload", &figures)
+        save_measurements(&fixture, "-workload", &figures)
     })
     .await
 }
 
 #[tokio::test]
 async fn measure_frame_rate_during_student_tests() -> Result<()> {
-    measure(|bench| async move {
-        if writing_time().is_none() || bench.kind != Kind::Chromium {
+    measure(|fixture| async move {
+        if write_duration().is_none() || fixture.kind != Kind::Chromium {
             return Ok(());
         }
-        let folder = tempfile::tempdir()?;
-        let program = own_raft::build(folder.path(), None).await?;
-        let page = bench.page("&own_raft=1").await?;
+        let dir = tempfile::tempdir()?;
+        let program = own_raft::build_lab(dir.path(), None).await?;
+        let page = fixture.page("&own_raft=1").await?;
         own_raft::choose_file(&page, &program).await?;
-        page.find_within(&by("own-stop"), SPAN).await?;
+        page.find_within(&by("own-stop"), SAMPLE_WINDOW).await?;
         page.task::<Value>(COUNT_FRAMES, &[]).await?;
-        tokio::time::sleep(SPAN).await;
-        let frames: f64 = page.script(FRAMES, &[]).await?;
-        let name = "frames, while own tests run";
-        write(
-            &bench,
+        tokio::time::sleep(SAMPLE_WINDOW).await;
+        let frames: f64 = page.script(GET_FRAME_COUNT, &[]).await?;
+        let name = "frames, during student tests";
+        save_measurements(
+            &fixture,
             "-own",
-            &[per_second(name, frames / SPAN.as_secs_f64())],
+            &[per_second(name, frames / SAMPLE_WINDOW.as_secs_f64())],
         )
     })
     .await
@@ -629,16 +643,16 @@ async fn measure_frame_rate_during_student_tests() -> Result<()> {
 
 /// Saves a five-server run that lasts `seconds` virtual seconds. It is our lab's busiest test with
 /// extra rounds: a command every few milliseconds, partitions, and an unreliable network.
-async fn long_run(folder: &Path, seconds: u32) -> Result<PathBuf> {
+async fn record_long_run(dir: &Path, seconds: u32) -> Result<PathBuf> {
     let rounds = format!(
         "for round, end := 0, time.Now().Add({seconds} * time.Second); time.Now().Before(end); \
          round++ {{"
     );
     let change = ("for round := 0; round < 300; round++ {", rounds.as_str());
-    let program = own_raft::build_changed(folder, "mutex/test_test.go", Some(change)).await?;
-    let tools = std::env::var("E2E_TOOLS").context("E2E_TOOLS names no program")?;
-    let page = std::env::var("E2E_DIST").context("E2E_DIST names no page")?;
-    let file = folder.join(format!("{seconds}.run"));
+    let program = own_raft::build_patched_lab(dir, "mutex/test_test.go", Some(change)).await?;
+    let tools = std::env::var("E2E_TOOLS").context("E2E_TOOLS is not set")?;
+    let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
+    let file = dir.join(format!("{seconds}.run"));
     let mut command = tokio::process::Command::new(tools);
     command
         .arg("check-raft")
@@ -653,60 +667,66 @@ async fn long_run(folder: &Path, seconds: u32) -> Result<PathBuf> {
 
 /// Opens a saved run in a new browser, using the same code path as a run that has just finished.
 /// Returns the page and the milliseconds until the run is drawn.
-async fn open_run(bench: &Fixture, file: &Path) -> Result<(Page, f64)> {
+async fn open_run(fixture: &Fixture, file: &Path) -> Result<(Page, f64)> {
     // A shared browser would retain memory from other tests.
-    let (session, _) = measured(bench)
+    let (session, _) = start_chromium(fixture)
         .await?
         .context("only Chromium is measured")?;
-    let page = Page::new(session, &bench.page_url(&format!("{SIMULATED}&own_raft=1")));
+    let page = Page::new(
+        session,
+        &fixture.page_url(&format!("{SIMULATED}&own_raft=1")),
+    );
     page.open().await?;
     page.find(&by("own-file")).await?;
-    page.task::<Value>(TIME_OPENING, &[]).await?;
+    page.task::<Value>(TIME_RUN_LOAD, &[]).await?;
     own_raft::choose_file(&page, file).await?;
     let opened = page.task("return await window.opened;", &[]).await?;
     Ok((page, opened))
 }
 
 /// Measures the time to seek to arbitrary moments in a run that lasts `seconds`.
-async fn jumps(page: &Page, seconds: u64) -> Result<f64> {
-    let go = |nth: u64| seconds - nth * 79_190 % (seconds * 1_000) / 1_000;
-    let moments: Vec<_> = (1..=LOOKS).map(go).collect();
+async fn measure_timeline_seeks(page: &Page, seconds: u64) -> Result<f64> {
+    let offset = |i: u64| seconds - i * 79_190 % (seconds * 1_000) / 1_000;
+    let moments: Vec<_> = (1..=SEEK_COUNT).map(offset).collect();
     Ok(percentile_95(
-        page.task(GO_ON_STAGE, &[json!(moments)]).await?,
+        page.task(TIME_TIMELINE_SEEKS, &[json!(moments)]).await?,
     ))
 }
 
 #[tokio::test]
 async fn measure_long_student_runs_on_stage() -> Result<()> {
-    measure(|bench| async move {
-        if writing_time().is_none() || bench.kind != Kind::Chromium {
+    measure(|fixture| async move {
+        if write_duration().is_none() || fixture.kind != Kind::Chromium {
             return Ok(());
         }
-        let folder = tempfile::tempdir()?;
-        let minute = long_run(folder.path(), 60).await?;
-        let two_minutes = long_run(folder.path(), 120).await?;
-        let (page, opened) = open_run(&bench, &minute).await?;
+        let dir = tempfile::tempdir()?;
+        let minute = record_long_run(dir.path(), 60).await?;
+        let two_minutes = record_long_run(dir.path(), 120).await?;
+        let (page, opened) = open_run(&fixture, &minute).await?;
         // The last jump ends far enough from the end to play from there.
-        let any_moment = jumps(&page, 60).await?;
+        let any_moment = measure_timeline_seeks(&page, 60).await?;
         page.click(&by("speed-1000")).await?;
         page.click(&by("transport-play")).await?;
         page.task::<Value>(COUNT_FRAMES, &[]).await?;
-        let frames = Work::of(&page, &page.session).await?.frames;
+        let frames = PageCost::sample(&page, &page.session).await?.frames;
         let memory = page.session.page_memory().unwrap_or_default();
         page.click(&by("transport-play")).await?;
-        let (long, _) = open_run(&bench, &two_minutes).await?;
+        let (long, _) = open_run(&fixture, &two_minutes).await?;
         let figures = [
-            Measured::ms("own run of 60 s, open", opened),
-            Measured::new("own run of 60 s, memory", memory, "MB"),
-            Measured::new(
+            Measurement::ms("own run of 60 s, open", opened),
+            Measurement::new("own run of 60 s, memory", memory, "MB"),
+            Measurement::new(
                 "own run of 60 s, frames",
                 frames,
                 "per second, more is better",
             ),
-            Measured::ms("own run of 60 s, any moment", any_moment),
-            Measured::ms("own run of 120 s, any moment", jumps(&long, 120).await?),
+            Measurement::ms("own run of 60 s, random seek", any_moment),
+            Measurement::ms(
+                "own run of 120 s, random seek",
+                measure_timeline_seeks(&long, 120).await?,
+            ),
         ];
-        write(&bench, "-stage", &figures)
+        save_measurements(&fixture, "-stage", &figures)
     })
     .await
 }

@@ -7,23 +7,23 @@ use types::frame::Frame;
 use crate::rows::press;
 
 /// The files of the finder that the page has loaded so far.
-const LOADED: &str = "return performance.getEntriesByType('resource')
+const LIST_FINDER_FILES: &str = "return performance.getEntriesByType('resource')
     .map((entry) => entry.name).filter((name) => /finder(_bg)?\\.(js|wasm)/.test(name));";
 
 #[tokio::test]
 async fn pasted_line_opens_checklist_and_bug_can_be_tried() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("").await?;
         page.leader().await?;
-        let early: Vec<String> = page.script(LOADED, &[]).await?;
-        ensure!(early.is_empty(), "loaded before anybody asked: {early:?}");
+        let early: Vec<String> = page.script(LIST_FINDER_FILES, &[]).await?;
+        ensure!(early.is_empty(), "the finder loaded eagerly: {early:?}");
 
         press(&page, "w").await?;
         let line = "panic: [region 1] 2 unexpected raft log index: lastIndex 9 < appliedIndex 26";
         page.fill(&by("finder-text"), line).await?;
         let found = by("finder-found").with("symptom", "last-below-applied");
         page.find(&found).await?;
-        let is_preselected = page.shows(&by("finder-details")).await?;
+        let is_preselected = page.is_visible(&by("finder-details")).await?;
         ensure!(!is_preselected, "a cause is preselected");
         page.click(&by("finder-cause").with("cause", "snapshot-keeps-log"))
             .await?;
@@ -39,8 +39,9 @@ async fn pasted_line_opens_checklist_and_bug_can_be_tried() -> Result<()> {
         let store = page.frame_with("a store has the bug", has_bug).await?;
         page.click(&by("guide-step").with("step", "cut-off"))
             .await?;
-        let is_alone = |frame: &Frame| frame.cut.contains(&vec![store]).then_some(());
-        page.frame_with("the store is cut off", is_alone).await?;
+        let is_isolated = |frame: &Frame| frame.cut.contains(&vec![store]).then_some(());
+        page.frame_with("the store is isolated", is_isolated)
+            .await?;
 
         page.click(&by("guide-remove")).await?;
         let is_correct = |frame: &Frame| has_bug(frame).is_none().then_some(());
@@ -51,29 +52,30 @@ async fn pasted_line_opens_checklist_and_bug_can_be_tried() -> Result<()> {
 
 #[tokio::test]
 async fn show_me_plays_bug_until_violation() -> Result<()> {
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         let line = "lastIndex%209%20%3C%20appliedIndex%2026";
-        let page = bench.page(&format!("&stores=5&symptom={line}")).await?;
+        let page = fixture.page(&format!("&stores=5&symptom={line}")).await?;
         page.click(&by("finder-cause").with("cause", "snapshot-keeps-log"))
             .await?;
         page.click(&by("finder-watch")).await?;
-        page.data_is(&by("past"), "moving", "false").await?;
+        page.wait_for_data(&by("past"), "moving", "false").await?;
         let card = by("verdict").with("kind", "invariant");
         page.find(&card).await?;
-        page.data_is(&by("check-invariants"), "state", "broken")
+        page.wait_for_data(&by("check-invariants"), "state", "broken")
             .await?;
         // With the correct rules, the same run violates no invariant.
         page.click(&by("bug-switch")).await?;
-        page.data_is(&by("shown-bug"), "hasBug", "false").await?;
-        page.data_is(&by("past"), "moving", "false").await?;
+        page.wait_for_data(&by("shown-bug"), "hasBug", "false")
+            .await?;
+        page.wait_for_data(&by("past"), "moving", "false").await?;
         ensure!(
-            !page.shows(&card).await?,
-            "the correct rules break something"
+            !page.is_visible(&card).await?,
+            "a violation is reported without the bug"
         );
         // The visitor's own cluster is not affected.
         page.click(&by("past-live")).await?;
-        until("the card is gone", TIMEOUT, || async {
-            Ok((!page.shows(&card).await?).then_some(()))
+        until("the verdict disappears", TIMEOUT, || async {
+            Ok((!page.is_visible(&card).await?).then_some(()))
         })
         .await?;
         page.put("key", "1").await
@@ -83,13 +85,16 @@ async fn show_me_plays_bug_until_violation() -> Result<()> {
 
 #[tokio::test]
 async fn user_can_guess_cause_of_run() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("&symptom=find%20no%20region").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&symptom=find%20no%20region").await?;
         page.click(&by("finder-guess")).await?;
         page.find(&by("guesses")).await?;
         let wrong = by("bug-guess").with("right", "false");
         page.click(&wrong).await?;
-        ensure!(page.shows(&by("guesses")).await?, "a wrong guess was taken");
+        ensure!(
+            page.is_visible(&by("guesses")).await?,
+            "wrong guess accepted"
+        );
         page.click(&by("bug-guess").with("right", "true")).await?;
         page.find(&by("shown-bug")).await?;
         page.click(&by("bug-back")).await?;
@@ -101,14 +106,14 @@ async fn user_can_guess_cause_of_run() -> Result<()> {
 
 #[tokio::test]
 async fn unmatched_text_leads_to_catalog_and_own_raft() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench
+    run_parallel(|fixture| async move {
+        let page = fixture
             .page("&symptom=nothing%20works%20today&lang=zh")
             .await?;
         page.find(&by("finder-none")).await?;
         ensure!(
-            !page.shows(&by("finder-symptom")).await?,
-            "no course is selected"
+            !page.is_visible(&by("finder-symptom")).await?,
+            "symptoms are listed before a course is selected"
         );
 
         page.click(&by("finder-course").with("course", "mit"))
@@ -119,11 +124,11 @@ async fn unmatched_text_leads_to_catalog_and_own_raft() -> Result<()> {
             list.value = 'TestSpeed3A';
             return list.dispatchEvent(new Event('change', { bubbles: true }));";
         let _: bool = page.script(select, &[]).await?;
-        page.data_is(&by("finder-tests"), "value", "TestSpeed3A")
+        page.wait_for_data(&by("finder-tests"), "value", "TestSpeed3A")
             .await?;
         let unrelated = by("finder-symptom").with("symptom", "no-leader");
         ensure!(
-            !page.shows(&unrelated).await?,
+            !page.is_visible(&unrelated).await?,
             "the catalog is not filtered"
         );
         page.click(&by("finder-symptom").with("symptom", "too-slow"))

@@ -13,45 +13,49 @@ const ENTER: &str = "\u{e007}";
 const ESCAPE: &str = "\u{e00c}";
 
 /// Waits until an element is gone.
-async fn gone(page: &Page, id: &str) -> Result<()> {
+async fn wait_until_hidden(page: &Page, id: &str) -> Result<()> {
     until(format!("{id} is gone"), TIMEOUT, || async {
-        Ok((!page.shows(&by(id)).await?).then_some(()))
+        Ok((!page.is_visible(&by(id)).await?).then_some(()))
     })
     .await
 }
 
 #[tokio::test]
 async fn welcome_suggests_crash_and_closes_on_first_action() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("&welcome=1").await?;
-        page.data_is(&by("welcome-step"), "step", "crash").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&welcome=1").await?;
+        page.wait_for_data(&by("welcome-step"), "step", "crash")
+            .await?;
         let leader = page.leader().await?.id;
         page.click(&by("welcome-do")).await?;
         page.wait_for_state(leader, &ProcessStatus::Crashed).await?;
-        gone(&page, "welcome").await
+        wait_until_hidden(&page, "welcome").await
     })
     .await
 }
 
 #[tokio::test]
 async fn welcome_shows_only_on_first_visit() -> Result<()> {
-    run_parallel(|bench| async move {
-        let with_hooks = bench.page("").await?;
-        ensure!(!with_hooks.shows(&by("welcome")).await?);
+    run_parallel(|fixture| async move {
+        let with_hooks = fixture.page("").await?;
+        ensure!(!with_hooks.is_visible(&by("welcome")).await?);
         // Without hooks, this is the page that visitors get.
-        let url = bench
+        let url = fixture
             .server
-            .url(&format!("/?cluster={}", bench.cluster("v")));
+            .url(&format!("/?cluster={}", fixture.cluster("v")));
         let page = Page::new(with_hooks.session.clone(), &url);
         page.session.driver.goto(&url).await?;
-        page.phase("open").await?;
+        page.wait_for_phase("open").await?;
         page.find(&by("welcome")).await?;
         press(&page, ESCAPE).await?;
-        gone(&page, "welcome").await?;
+        wait_until_hidden(&page, "welcome").await?;
         page.session.driver.refresh().await?;
-        page.phase("open").await?;
+        page.wait_for_phase("open").await?;
         page.find(&by("inspector")).await?;
-        ensure!(!page.shows(&by("welcome")).await?, "it came back");
+        ensure!(
+            !page.is_visible(&by("welcome")).await?,
+            "welcome shown again"
+        );
         Ok(())
     })
     .await
@@ -59,14 +63,14 @@ async fn welcome_shows_only_on_first_visit() -> Result<()> {
 
 #[tokio::test]
 async fn key_space_appears_with_second_region() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("&scheduler=on").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&scheduler=on").await?;
         page.leader().await?;
         for key in ["apple", "pear"] {
             page.put(key, "1").await?;
         }
-        ensure!(!page.shows(&by("ruler")).await?);
-        ensure!(!page.shows(&by("scheduler")).await?);
+        ensure!(!page.is_visible(&by("ruler")).await?);
+        ensure!(!page.is_visible(&by("scheduler")).await?);
         press(&page, &format!("sk{ENTER}")).await?;
         page.find(&by("region").with("start", "k")).await?;
         page.find(&by("scheduler")).await?;
@@ -77,8 +81,8 @@ async fn key_space_appears_with_second_region() -> Result<()> {
 
 #[tokio::test]
 async fn search_finds_and_runs_command() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("").await?;
         page.leader().await?;
         press(&page, "/").await?;
         page.fill(&by("search-text"), "crash s3").await?;
@@ -86,15 +90,15 @@ async fn search_finds_and_runs_command() -> Result<()> {
         press(&page, ENTER).await?;
         page.wait_for_state(StoreId::new(3), &ProcessStatus::Crashed)
             .await?;
-        gone(&page, "search").await
+        wait_until_hidden(&page, "search").await
     })
     .await
 }
 
 #[tokio::test]
 async fn error_pasted_into_search_opens_finder() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("").await?;
         page.click(&by("search-open")).await?;
         page.find(&by("search-text")).await?;
         let paste = "const event = new Event('paste', { bubbles: true, cancelable: true });
@@ -113,8 +117,8 @@ async fn error_pasted_into_search_opens_finder() -> Result<()> {
 
 #[tokio::test]
 async fn new_cluster_keeps_old_one() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.live_page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.live_page("").await?;
         page.leader().await?;
         page.put("old", "1").await?;
         page.click(&by("cluster-menu")).await?;
@@ -122,14 +126,18 @@ async fn new_cluster_keeps_old_one() -> Result<()> {
         page.click(&by("preset-etcd")).await?;
         page.click(&by("stores-3")).await?;
         page.click(&by("dialog-apply")).await?;
-        page.data_is(&by("preset"), "value", "etcd").await?;
-        page.opened().await?;
-        let three = |frame: &Frame| (frame.stores.len() == 3).then_some(());
-        page.frame_with("there are three stores", three).await?;
+        page.wait_for_data(&by("preset"), "value", "etcd").await?;
+        page.wait_until_open().await?;
+        let has_three_stores = |frame: &Frame| (frame.stores.len() == 3).then_some(());
+        page.frame_with("there are three stores", has_three_stores)
+            .await?;
         page.leader().await?;
-        ensure!(page.get("old").await?.is_none(), "it has an old key");
+        ensure!(
+            page.get("old").await?.is_none(),
+            "found the old cluster's key"
+        );
         page.session.driver.goto(&page.url).await?;
-        page.opened().await?;
+        page.wait_until_open().await?;
         ensure!(page.get("old").await?.as_deref() == Some("1"));
         Ok(())
     })
@@ -138,20 +146,20 @@ async fn new_cluster_keeps_old_one() -> Result<()> {
 
 #[tokio::test]
 async fn repeated_campaigns_collapse_into_one_linked_event() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("").await?;
         let leader = page.leader().await?.id;
         let frame = page.frame().await?;
         let stores = frame.stores.iter().map(|store| store.id);
-        let (lonely, rest): (Vec<_>, Vec<_>) =
+        let (isolated, rest): (Vec<_>, Vec<_>) =
             stores.partition(|store| *store == StoreId::new(1 + leader.get() % 5));
-        page.cut(&[lonely.clone(), rest]).await?;
+        page.partition(&[isolated.clone(), rest]).await?;
         page.click(&by("dock-events")).await?;
-        let number = lonely[0].get().to_string();
+        let number = isolated[0].get().to_string();
         let lines = by("fact")
             .with("store", &number)
             .with("fact", "role-changed");
-        until("a line tells of three campaigns", TIMEOUT, || async {
+        until("one event counts three campaigns", TIMEOUT, || async {
             #[derive(serde::Deserialize)]
             struct Line {
                 count: String,
@@ -162,9 +170,9 @@ async fn repeated_campaigns_collapse_into_one_linked_event() -> Result<()> {
         })
         .await?;
         page.click(&by("feed-moment")).await?;
-        page.data_is(&by("past"), "moving", "false").await?;
+        page.wait_for_data(&by("past"), "moving", "false").await?;
         let candidate = by("store").with("store", &number);
-        page.data_is(&candidate, "role", "candidate").await
+        page.wait_for_data(&candidate, "role", "candidate").await
     })
     .await
 }

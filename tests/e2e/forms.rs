@@ -9,46 +9,49 @@ use types::frame::ProcessStatus;
 use types::id::StoreId;
 use types::settings::Settings;
 
-use crate::rows::{MANY, at, choose, is_bare, led, members, press, select};
+use crate::rows::{
+    MULTI_REGION, click_store_menu, press, running_members, select_store, store_selector,
+    wait_for_empty_disk, wait_for_leader,
+};
 
 const ENTER: &str = "\u{e007}";
 
 /// Selects an option in a dropdown, like a user.
-pub(crate) async fn pick(page: &Page, list: &Selector, value: &str) -> Result<()> {
+pub(crate) async fn select_option(page: &Page, list: &Selector, value: &str) -> Result<()> {
     page.expand(list).await?;
-    let choose = "const list = document.querySelector(arguments[0]);
+    let script = "const list = document.querySelector(arguments[0]);
         list.value = arguments[1];
         list.dispatchEvent(new Event('change', { bubbles: true }));
         return true;";
-    let with = [list.to_string().into(), value.into()];
-    let _: bool = page.script(choose, &with).await?;
+    let args = [list.to_string().into(), value.into()];
+    let _: bool = page.script(script, &args).await?;
     Ok(())
 }
 
 /// Waits until a list or a field shows this value.
-async fn shows(page: &Page, field: &Selector, wanted: &str) -> Result<()> {
+async fn wait_for_value(page: &Page, field: &Selector, expected: &str) -> Result<()> {
     let script = "return document.querySelector(arguments[0])?.value ?? null";
-    let what = format!("{field} shows {wanted:?}");
+    let what = format!("{field} shows {expected:?}");
     until(what, TIMEOUT, || async {
-        let with = [field.to_string().into()];
-        let value: Option<String> = page.script(script, &with).await?;
-        Ok((value.as_deref() == Some(wanted)).then_some(()))
+        let args = [field.to_string().into()];
+        let value: Option<String> = page.script(script, &args).await?;
+        Ok((value.as_deref() == Some(expected)).then_some(()))
     })
     .await
 }
 
 #[tokio::test]
-async fn a_region_is_split_at_the_key_that_was_typed_without_a_pause() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page(MANY).await?;
-        led(&page).await?;
+async fn split_uses_quickly_typed_key() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = fixture.page(MULTI_REGION).await?;
+        wait_for_leader(&page).await?;
         for key in ["apple", "pear"] {
             page.put(key, "1").await?;
         }
         press(&page, &format!("sk{ENTER}")).await?;
-        page.frame_with("a region begins at the key", |frame| {
+        page.frame_with("a region starts at the typed key", |frame| {
             let mut regions = frame.regions.iter();
-            regions.any(|one| one.region.start == "k").then_some(())
+            regions.any(|entry| entry.region.start == "k").then_some(())
         })
         .await
     })
@@ -57,16 +60,16 @@ async fn a_region_is_split_at_the_key_that_was_typed_without_a_pause() -> Result
 
 #[tokio::test]
 async fn two_stores_can_be_isolated_at_once() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("&stores=5").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&stores=5").await?;
         page.leader().await?;
         press(&page, "4x5xkr").await?;
-        page.frame_with("both are alone, and the second one starts again", |frame| {
-            let is_alone = |id| frame.cut.contains(&vec![StoreId::new(id)]);
+        page.frame_with("S4 and S5 are isolated and S5 has restarted", |frame| {
+            let is_isolated = |id| frame.cut.contains(&vec![StoreId::new(id)]);
             let mut stores = frame.stores.iter();
             let last = stores.find(|store| store.id == StoreId::new(5))?;
-            let is_back = last.life == ProcessStatus::Up && last.incarnation.get() == 2;
-            (is_alone(4) && is_alone(5) && is_back).then_some(())
+            let is_restarted = last.life == ProcessStatus::Up && last.incarnation.get() == 2;
+            (is_isolated(4) && is_isolated(5) && is_restarted).then_some(())
         })
         .await
     })
@@ -74,22 +77,22 @@ async fn two_stores_can_be_isolated_at_once() -> Result<()> {
 }
 
 #[tokio::test]
-async fn the_list_of_injected_bugs_shows_that_of_the_selected_store() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("&stores=3").await?;
+async fn bug_dropdown_follows_selected_store() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&stores=3").await?;
         page.leader().await?;
         page.click(&by("tab-store")).await?;
         let list = by("inspector-rules");
-        let [one, other] = [1, 2].map(StoreId::new);
-        select(&page, one).await?;
-        pick(&page, &list, "votes_for_everybody").await?;
-        shows(&page, &list, "votes_for_everybody").await?;
-        select(&page, other).await?;
-        shows(&page, &list, "").await?;
-        select(&page, one).await?;
-        shows(&page, &list, "votes_for_everybody").await?;
-        pick(&page, &list, "").await?;
-        page.frame_with("it decides by the correct rules", |frame| {
+        let [first, second] = [1, 2].map(StoreId::new);
+        select_store(&page, first).await?;
+        select_option(&page, &list, "votes_for_everybody").await?;
+        wait_for_value(&page, &list, "votes_for_everybody").await?;
+        select_store(&page, second).await?;
+        wait_for_value(&page, &list, "").await?;
+        select_store(&page, first).await?;
+        wait_for_value(&page, &list, "votes_for_everybody").await?;
+        select_option(&page, &list, "").await?;
+        page.frame_with("no store has an injected bug", |frame| {
             let mut stores = frame.stores.iter();
             stores
                 .all(|store| store.rules_in_force.is_none())
@@ -102,34 +105,34 @@ async fn the_list_of_injected_bugs_shows_that_of_the_selected_store() -> Result<
 
 #[tokio::test]
 async fn new_cluster_form_reflects_preset() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("&stores=5&preset=mit6824").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&stores=5&preset=mit6824").await?;
         page.leader().await?;
         page.click(&by("cluster-menu")).await?;
         page.click(&by("menu-new-cluster")).await?;
         let (preset, replicas) = (by("presets"), by("field-replicas"));
-        page.data_is(&preset, "value", "mit6824").await?;
-        shows(&page, &replicas, "5").await?;
+        page.wait_for_data(&preset, "value", "mit6824").await?;
+        wait_for_value(&page, &replicas, "5").await?;
         page.click(&by("preset-tinykv")).await?;
         page.click(&by("stores-7")).await?;
-        shows(&page, &replicas, "7").await?;
+        wait_for_value(&page, &replicas, "7").await?;
         page.click(&by("preset-mit6824")).await?;
         page.click(&by("stores-3")).await?;
-        shows(&page, &replicas, "3").await
+        wait_for_value(&page, &replicas, "3").await
     })
     .await
 }
 
 #[tokio::test]
 async fn warns_about_settings_that_prevent_election() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("&stores=3&loss_permille=1000").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&stores=3&loss_permille=1000").await?;
         page.find(&by("banner-no-leader")).await?;
         page.click(&by("banner-change")).await?;
         page.find(&by("dialog-warning")).await?;
         page.fill(&by("field-loss_permille"), "0").await?;
         until("the warning is gone", TIMEOUT, || async {
-            let is_shown = page.shows(&by("dialog-warning")).await?;
+            let is_shown = page.is_visible(&by("dialog-warning")).await?;
             Ok((!is_shown).then_some(()))
         })
         .await
@@ -138,7 +141,7 @@ async fn warns_about_settings_that_prevent_election() -> Result<()> {
 }
 
 /// The position of each store on the stage.
-async fn places(page: &Page) -> Result<BTreeMap<String, String>> {
+async fn store_positions(page: &Page) -> Result<BTreeMap<String, String>> {
     let script = "return Object.fromEntries(Array.from(
         document.querySelectorAll('[data-testid=store]'),
         (store) => [store.dataset.store, store.style.transform]))";
@@ -147,25 +150,25 @@ async fn places(page: &Page) -> Result<BTreeMap<String, String>> {
 
 #[tokio::test]
 async fn wiped_store_keeps_position_and_shows_lost_vote() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.live_page(MANY).await?;
-        let leader = led(&page).await?;
-        let lost = members(&page, &[leader]).await?;
-        let lost = *lost.first().context("nobody follows")?;
-        let before = places(&page).await?;
-        choose(&page, lost, "menu-crash").await?;
-        page.wait_for_state(lost, &ProcessStatus::Crashed).await?;
-        choose(&page, lost, "menu-wipe").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.live_page(MULTI_REGION).await?;
+        let leader = wait_for_leader(&page).await?;
+        let wiped = running_members(&page, &[leader]).await?;
+        let wiped = *wiped.first().context("no follower")?;
+        let before = store_positions(&page).await?;
+        click_store_menu(&page, wiped, "menu-crash").await?;
+        page.wait_for_state(wiped, &ProcessStatus::Crashed).await?;
+        click_store_menu(&page, wiped, "menu-wipe").await?;
         page.click(&by("confirm-yes")).await?;
-        let number = lost.get().to_string();
+        let number = wiped.get().to_string();
         page.find(&by("gone-voter").with("store", &number)).await?;
         let replacement = StoreId::new(Settings::default().stores + 1);
-        page.find(&at(replacement)).await?;
-        let mut after = places(&page).await?;
-        let its = after.remove(&replacement.get().to_string());
-        after.insert(number, its.context("it stands nowhere")?);
+        page.find(&store_selector(replacement)).await?;
+        let mut after = store_positions(&page).await?;
+        let position = after.remove(&replacement.get().to_string());
+        after.insert(number, position.context("the new store has no position")?);
         ensure!(before == after, "{before:?} became {after:?}");
-        is_bare((&bench, &page), lost).await
+        wait_for_empty_disk((&fixture, &page), wiped).await
     })
     .await
 }

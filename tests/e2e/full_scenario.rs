@@ -9,47 +9,48 @@ use types::id::StoreId;
 
 use crate::registry;
 use crate::rows::{
-    KEY, MANY, On, field, holds_key, members, number, region_row, says_peer, settled, show, split,
-    store_without_peer, truncated_at,
+    MULTI_REGION, SPLIT_KEY, TestEnv, field, numeric_field, running_members, show_region,
+    split_region, stable_leader, store_without_peer, wait_for_key, wait_for_membership,
+    wait_for_region_row, wait_for_truncation,
 };
 
 /// Moves a peer to another store, using the store menu opened from the search.
 async fn move_peer(page: &Page, from: StoreId, to: StoreId) -> Result<()> {
-    registry::run(page, MOVE_PEER.on(from)).await?;
-    let choose = "const list = document.querySelector(arguments[0]);
+    registry::run_command(page, MOVE_PEER.on(from)).await?;
+    let script = "const list = document.querySelector(arguments[0]);
         if (!list) return false;
         list.value = arguments[1];
         list.dispatchEvent(new Event('change', { bubbles: true }));
         return true;";
     let list = by("menu-move-peer");
     page.find(&list).await?;
-    let with = [
+    let args = [
         serde_json::json!(list.to_string()),
         serde_json::json!(to.get().to_string()),
     ];
-    let chosen: bool = page.script(choose, &with).await?;
+    let chosen: bool = page.script(script, &args).await?;
     ensure!(chosen, "the menu has no list of stores");
     Ok(())
 }
 
 /// Isolates a store until the entries that it missed are compacted. It must then catch up with a
 /// snapshot.
-async fn catches_up_by_snapshot(on: On<'_>) -> Result<()> {
-    let page = on.1;
-    let leader = settled(page).await?.id;
-    let lost = *members(page, &[leader])
+async fn check_snapshot_catch_up(ctx: TestEnv<'_>) -> Result<()> {
+    let page = ctx.1;
+    let leader = stable_leader(page).await?.id;
+    let isolated = *running_members(page, &[leader])
         .await?
         .first()
-        .context("nobody follows")?;
+        .context("no follower")?;
     let others: Vec<StoreId> = page
         .frame()
         .await?
         .stores
         .iter()
         .map(|store| store.id)
-        .filter(|store| *store != lost)
+        .filter(|store| *store != isolated)
         .collect();
-    page.cut(&[vec![lost], others]).await?;
+    page.partition(&[vec![isolated], others]).await?;
     for number in 0..5 {
         page.put("zebra", &number.to_string()).await?;
     }
@@ -58,40 +59,46 @@ async fn catches_up_by_snapshot(on: On<'_>) -> Result<()> {
     let commit = commit.context("no stores")?;
     page.click(&by("region-menu")).await?;
     page.click(&by("menu-compact")).await?;
-    truncated_at(on, leader, commit).await?;
-    let row = region_row(on, lost, "raft_apply_state", "its apply state", |_| true).await?;
-    ensure!(number(&row, "applied_index") < commit, "it missed nothing");
+    wait_for_truncation(ctx, leader, commit).await?;
+    let row = wait_for_region_row(ctx, isolated, "raft_apply_state", "its apply state", |_| {
+        true
+    })
+    .await?;
+    ensure!(
+        numeric_field(&row, "applied_index") < commit,
+        "the store is not behind"
+    );
     page.click(&by("do-heal")).await?;
-    truncated_at(on, lost, commit).await
+    wait_for_truncation(ctx, isolated, commit).await
 }
 
 #[tokio::test]
 async fn keys_survive_split_faults_peer_move_and_reload() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.live_page(MANY).await?;
-        let on = (&*bench, &page);
-        settled(&page).await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.live_page(MULTI_REGION).await?;
+        let ctx = (&*fixture, &page);
+        stable_leader(&page).await?;
         let keys = ["apple", "grape", "melon", "plum", "quince"];
         for key in keys {
             page.put(key, key).await?;
         }
         // Split the region, and crash the leader of the new one.
-        let second = split(&page, KEY).await?;
-        show(&page, second).await?;
-        let crashed = settled(&page).await?.id;
+        let second = split_region(&page, SPLIT_KEY).await?;
+        show_region(&page, second).await?;
+        let crashed = stable_leader(&page).await?.id;
         page.crash(crashed).await?;
         page.wait_for_state(crashed, &ProcessStatus::Crashed)
             .await?;
-        let leader = settled(&page).await?.id;
+        let leader = stable_leader(&page).await?.id;
         page.put("zebra", "1").await?;
         // Its peer moves to a store without one, and the disks of the others show that.
         let target = store_without_peer(&page).await?;
         move_peer(&page, crashed, target).await?;
-        says_peer(on, leader, crashed, false).await?;
-        holds_key(on, target, "zebra").await?;
+        wait_for_membership(ctx, leader, crashed, false).await?;
+        wait_for_key(ctx, target, "zebra").await?;
         page.start(crashed).await?;
         page.wait_for_state(crashed, &ProcessStatus::Up).await?;
-        region_row(on, crashed, "region_local_state", "a tombstone", |row| {
+        wait_for_region_row(ctx, crashed, "region_local_state", "a tombstone", |row| {
             field(row, "state") == Some("Tombstone")
         })
         .await?;
@@ -102,11 +109,11 @@ async fn keys_survive_split_faults_peer_move_and_reload() -> Result<()> {
             Some(())
         })
         .await?;
-        catches_up_by_snapshot(on).await?;
+        check_snapshot_catch_up(ctx).await?;
         // The same cluster continues after a reload, with every key.
         page.session.driver.refresh().await?;
-        page.opened().await?;
-        settled(&page).await?;
+        page.wait_until_open().await?;
+        stable_leader(&page).await?;
         for key in keys {
             ensure!(
                 page.get(key).await?.as_deref() == Some(key),
@@ -118,7 +125,7 @@ async fn keys_survive_split_faults_peer_move_and_reload() -> Result<()> {
             let state: Vec<serde_json::Value> = page.data(&by(check)).await?;
             ensure!(
                 !state.is_empty() && !format!("{state:?}").contains("broken"),
-                "{check} says {state:?}"
+                "unexpected state of {check}: {state:?}"
             );
         }
         Ok(())

@@ -8,15 +8,15 @@ use crate::rows::press;
 const ENTER: &str = "\u{e007}";
 const ESCAPE: &str = "\u{e00c}";
 const TAB: &str = "\u{e004}";
-const LEFT: &str = "\u{e012}";
+const ARROW_LEFT: &str = "\u{e012}";
 
 /// Waits until the element with this test id has the focus; `BODY` if no element has it.
-async fn focused(page: &Page, wanted: &str) -> Result<()> {
+async fn wait_for_focus(page: &Page, expected: &str) -> Result<()> {
     let script = "const { dataset, tagName } = document.activeElement;
         return dataset.testid ?? tagName;";
-    until(format!("{wanted} has the focus"), TIMEOUT, || async {
-        let now: String = page.script(script, &[]).await?;
-        Ok((now == wanted).then_some(()))
+    until(format!("{expected} has the focus"), TIMEOUT, || async {
+        let actual: String = page.script(script, &[]).await?;
+        Ok((actual == expected).then_some(()))
     })
     .await
 }
@@ -24,61 +24,60 @@ async fn focused(page: &Page, wanted: &str) -> Result<()> {
 async fn focus(page: &Page, id: &str) -> Result<()> {
     let script = "document.querySelector(`[data-testid='${arguments[0]}']`).focus()";
     let _: serde_json::Value = page.script(script, &[id.into()]).await?;
-    focused(page, id).await
+    wait_for_focus(page, id).await
 }
 
 #[tokio::test]
 async fn space_after_click_pauses_without_clicking_again() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("").await?;
         page.leader().await?;
         page.click(&by("speed-500")).await?;
-        focused(&page, "BODY").await?;
+        wait_for_focus(&page, "BODY").await?;
         press(&page, " ").await?;
         let paused = |frame: &types::frame::Frame| {
             (!frame.pace.running && frame.pace.requested_permille == 500).then_some(())
         };
-        page.frame_with("time stands", paused).await
+        page.frame_with("the simulation is paused", paused).await
     })
     .await
 }
 
 #[tokio::test]
 async fn dialog_traps_and_restores_focus() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("").await?;
         focus(&page, "settings-open").await?;
         press(&page, ENTER).await?;
-        focused(&page, "dialog").await?;
+        wait_for_focus(&page, "dialog").await?;
         press(&page, TAB).await?;
-        focused(&page, "dialog-close").await?;
+        wait_for_focus(&page, "dialog-close").await?;
         // Focus wraps from the dialog's first element to its last, and back.
-        let back = "const all = [...document.querySelectorAll('.dialog button')];
+        let focus_last = "const all = [...document.querySelectorAll('.dialog button')];
             all[all.length - 1].focus();";
-        let _: serde_json::Value = page.script(back, &[]).await?;
+        let _: serde_json::Value = page.script(focus_last, &[]).await?;
         press(&page, TAB).await?;
-        focused(&page, "dialog-close").await?;
+        wait_for_focus(&page, "dialog-close").await?;
         press(&page, ESCAPE).await?;
-        focused(&page, "settings-open").await
+        wait_for_focus(&page, "settings-open").await
     })
     .await
 }
 
 #[tokio::test]
 async fn arrow_keys_select_speeds_and_tabs() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("").await?;
         page.leader().await?;
         focus(&page, "speed-1000").await?;
-        press(&page, LEFT).await?;
-        focused(&page, "speed-500").await?;
+        press(&page, ARROW_LEFT).await?;
+        wait_for_focus(&page, "speed-500").await?;
         let slower =
             |frame: &types::frame::Frame| (frame.pace.requested_permille == 500).then_some(());
-        page.frame_with("time passes at half the speed", slower)
-            .await?;
+        page.frame_with("the speed is 0.5x", slower).await?;
         focus(&page, "tab-raft").await?;
-        press(&page, LEFT).await?;
-        focused(&page, "tab-store").await?;
+        press(&page, ARROW_LEFT).await?;
+        wait_for_focus(&page, "tab-store").await?;
         page.find(&by("inspector").inside("inspector-rules"))
             .await?;
         Ok(())

@@ -12,7 +12,7 @@ struct Step {
 }
 
 /// Waits until the script has prepared this step, and returns its state.
-pub(crate) async fn prepared(page: &Page, step: usize) -> Result<String> {
+pub(crate) async fn wait_for_lesson_step(page: &Page, step: usize) -> Result<String> {
     // On a busy machine, the script can be slow.
     until(format!("step {step} is ready"), TIMEOUT * 3, || async {
         let shown: Vec<Step> = page.data(&by("lesson-step")).await?;
@@ -27,23 +27,26 @@ pub(crate) async fn prepared(page: &Page, step: usize) -> Result<String> {
 
 #[tokio::test]
 async fn completing_lesson_offers_next_one() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("&lesson=three-of-five").await?;
-        ensure!(prepared(&page, 0).await? == "open", "nothing to do");
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&lesson=three-of-five").await?;
+        ensure!(wait_for_lesson_step(&page, 0).await? == "open", "no task");
         // The reader performs the first write.
         page.click(&by("dock-client")).await?;
         page.fill(&by("client-key"), "drink").await?;
         page.fill(&by("client-value"), "tea").await?;
         page.click(&by("client-put")).await?;
-        ensure!(prepared(&page, 1).await? == "open", "nothing to do");
+        ensure!(wait_for_lesson_step(&page, 1).await? == "open", "no task");
         page.click(&by("lesson-do")).await?;
-        ensure!(prepared(&page, 2).await? == "reading", "no question");
+        ensure!(
+            wait_for_lesson_step(&page, 2).await? == "reading",
+            "no question"
+        );
         page.click(&by("lesson-answer").with("answer", "3")).await?;
         page.find(&by("lesson-reply")).await?;
         page.click(&by("lesson-next")).await?;
         for step in 3.. {
-            let state = prepared(&page, step).await?;
-            if page.shows(&by("lesson-after")).await? {
+            let state = wait_for_lesson_step(&page, step).await?;
+            if page.is_visible(&by("lesson-after")).await? {
                 return Ok(());
             }
             let button = if state == "open" {
@@ -60,16 +63,16 @@ async fn completing_lesson_offers_next_one() -> Result<()> {
 
 #[tokio::test]
 async fn timeline_shows_crash_from_before_step() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("&lesson=four-disks&step=3").await?;
-        prepared(&page, 2).await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&lesson=four-disks&step=3").await?;
+        wait_for_lesson_step(&page, 2).await?;
         // The present is at the right edge.
-        let ago = "const lanes = document.getElementById('lanes');
+        let script = "const lanes = document.getElementById('lanes');
             const bar = document.querySelector('[data-testid=\"lane\"][data-store=\"5\"] .ln-down');
             const left = (element) => element?.getBoundingClientRect().left ?? Infinity;
             return (lanes?.getBoundingClientRect().right ?? 0) - left(bar) > 20";
-        until("it crashed a while ago", TIMEOUT, || async {
-            let is_past: bool = page.script(ago, &[]).await?;
+        until("the timeline shows the earlier crash", TIMEOUT, || async {
+            let is_past: bool = page.script(script, &[]).await?;
             Ok(is_past.then_some(()))
         })
         .await
@@ -78,22 +81,22 @@ async fn timeline_shows_crash_from_before_step() -> Result<()> {
 }
 
 #[tokio::test]
-#[ignore = "further lessons"]
+#[ignore = "slow: more lessons"]
 async fn every_lesson_in_the_list_opens() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("&lesson=who-leads&step=2").await?;
-        prepared(&page, 1).await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&lesson=who-leads&step=2").await?;
+        wait_for_lesson_step(&page, 1).await?;
         page.click(&by("lessons-open")).await?;
         page.find(&by("lesson-who-leads")).await?;
         let links = "return Array.from(document.querySelectorAll('.ls-list li a[data-testid]'), \
             (link) => link.dataset.testid.slice('lesson-'.length))";
         let lessons: Vec<String> = page.script(links, &[]).await?;
-        ensure!(lessons.len() >= 16, "only {lessons:?}");
+        ensure!(lessons.len() >= 16, "too few lessons: {lessons:?}");
         for lesson in lessons {
-            let address = bench.page_url(&format!("&lesson={lesson}"));
-            let page = Page::new(page.session.clone(), &address);
+            let url = fixture.page_url(&format!("&lesson={lesson}"));
+            let page = Page::new(page.session.clone(), &url);
             page.open().await?;
-            prepared(&page, 0).await?;
+            wait_for_lesson_step(&page, 0).await?;
         }
         Ok(())
     })
@@ -102,8 +105,8 @@ async fn every_lesson_in_the_list_opens() -> Result<()> {
 
 #[tokio::test]
 async fn unknown_lesson_shows_error_and_cluster_runs() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("&lesson=no-such-lesson").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&lesson=no-such-lesson").await?;
         let reason = page.text(&by("lesson-failure")).await?;
         ensure!(reason.contains("no-such-lesson"), "{reason}");
         page.leader().await?;
@@ -114,10 +117,10 @@ async fn unknown_lesson_shows_error_and_cluster_runs() -> Result<()> {
 
 #[tokio::test]
 async fn scene_plays_and_returns_to_own_cluster() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("").await?;
         page.leader().await?;
-        let own = page.frame().await?.now;
+        let before = page.frame().await?.now;
         page.click(&by("cluster-menu")).await?;
         page.click(&by("scene-election")).await?;
         page.find(&by("scene")).await?;
@@ -130,8 +133,8 @@ async fn scene_plays_and_returns_to_own_cluster() -> Result<()> {
         })
         .await?;
         page.click(&by("past-live")).await?;
-        page.frame_with("the own cluster goes on", |frame| {
-            (frame.now > own).then_some(())
+        page.frame_with("the user's cluster resumes", |frame| {
+            (frame.now > before).then_some(())
         })
         .await
     })

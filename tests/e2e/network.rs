@@ -10,52 +10,59 @@ use types::store::Command;
 use types::time::VirtualTime;
 
 /// Separates these stores from the others with the partition tool, like a user.
-async fn cut_off(page: &Page, far: &[StoreId]) -> Result<Frame> {
+async fn partition_stores(page: &Page, minority: &[StoreId]) -> Result<Frame> {
     page.click(&by("do-partition")).await?;
-    for store in far {
+    for store in minority {
         let store = by("store").with("store", &store.get().to_string());
         page.click(&store).await?;
-        page.data_is(&store, "far", "true").await?;
+        page.wait_for_data(&store, "far", "true").await?;
     }
     page.click(&by("partition-apply")).await?;
-    page.frame_with("the network is cut", |frame| {
+    page.frame_with("the network is partitioned", |frame| {
         (!frame.cut.is_empty()).then(|| frame.clone())
     })
     .await
 }
 
-async fn submit(page: &Page, command: Command, via: StoreId) -> Result<OperationId> {
+async fn submit_via(page: &Page, command: Command, via: StoreId) -> Result<OperationId> {
     page.submit(command, Some(via)).await
 }
 
-fn of(frame: &Frame, store: StoreId) -> Result<StoreFrame> {
+fn find_store(frame: &Frame, store: StoreId) -> Result<StoreFrame> {
     let found = frame.stores.iter().find(|candidate| candidate.id == store);
     found
         .cloned()
-        .ok_or_else(|| anyhow::anyhow!("{store} vanished"))
+        .ok_or_else(|| anyhow::anyhow!("{store} is not in the frame"))
 }
 
 /// Waits until the other side of the partition has elected a leader in a newer term.
-async fn elected_beyond(page: &Page, old: &StoreFrame, far: &[StoreId]) -> Result<StoreFrame> {
-    page.frame_with("the majority elects a leader of its own", |frame| {
-        let leads = |store: &&StoreFrame| {
+async fn wait_for_majority_leader(
+    page: &Page,
+    old: &StoreFrame,
+    minority: &[StoreId],
+) -> Result<StoreFrame> {
+    page.frame_with("the majority elects a new leader", |frame| {
+        let is_new_leader = |store: &&StoreFrame| {
             store.role == Role::Leader
                 && store.life == ProcessStatus::Up
                 && store.term > old.term
-                && !far.contains(&store.id)
+                && !minority.contains(&store.id)
         };
-        frame.stores.iter().find(leads).cloned()
+        frame.stores.iter().find(is_new_leader).cloned()
     })
     .await
 }
 
 /// Sends a put and a get through a store that cannot respond.
-async fn ask_without_answer(page: &Page, via: StoreId) -> Result<()> {
+async fn check_requests_time_out(page: &Page, via: StoreId) -> Result<()> {
     let put = Command::put("lost", "2");
     let get = Command::get("before");
-    let asked = [submit(page, put, via).await?, submit(page, get, via).await?];
-    for id in asked {
-        let state = page.settled(id).await?.state;
+    let ids = [
+        submit_via(page, put, via).await?,
+        submit_via(page, get, via).await?,
+    ];
+    for id in ids {
+        let state = page.wait_for_operation(id).await?.state;
         ensure!(
             matches!(state, OperationState::Unknown { .. }),
             "{id} ended as {state:?}"
@@ -64,10 +71,10 @@ async fn ask_without_answer(page: &Page, via: StoreId) -> Result<()> {
     Ok(())
 }
 
-async fn all_logs_are_equal(page: &Page) -> Result<()> {
-    let level = page.wait_for_convergence().await?;
+async fn check_logs_converge(page: &Page) -> Result<()> {
+    let converged = page.wait_for_convergence().await?;
     let mut logs = Vec::new();
-    for store in &level.stores {
+    for store in &converged.stores {
         let view = page.store(store.id).await?;
         let Some(peer) = view.peers.into_iter().next() else {
             bail!("no peer on {}", store.id)
@@ -77,10 +84,10 @@ async fn all_logs_are_equal(page: &Page) -> Result<()> {
     }
     for (id, commit, log, data) in &logs {
         ensure!(*commit == logs[0].1, "{id} has committed up to {commit}");
-        ensure!(*log == logs[0].2, "the log of {id} is not {}'s", logs[0].0);
+        ensure!(*log == logs[0].2, "logs of {id} and {} differ", logs[0].0);
         ensure!(
             *data == logs[0].3,
-            "the data of {id} are not {}'s",
+            "the data of {id} differs from that of {}",
             logs[0].0
         );
     }
@@ -89,52 +96,55 @@ async fn all_logs_are_equal(page: &Page) -> Result<()> {
 
 #[tokio::test]
 async fn isolated_leader_stalls_and_logs_converge_after_heal() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("&client_timeout_ms=1000").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&client_timeout_ms=1000").await?;
         let old = page.leader().await?;
         page.put("before", "1").await?;
-        let level = page.wait_for_convergence().await?;
-        let other = level
+        let converged = page.wait_for_convergence().await?;
+        let other = converged
             .stores
             .iter()
             .map(|store| store.id)
             .find(|id| *id != old.id);
         let Some(other) = other else {
-            bail!("a leader alone")
+            bail!("the cluster has no follower")
         };
-        let far = [old.id, other];
-        let stands = of(&cut_off(&page, &far).await?, old.id)?.commit;
+        let minority = [old.id, other];
+        let old_commit = find_store(&partition_stores(&page, &minority).await?, old.id)?.commit;
 
-        ask_without_answer(&page, old.id).await?;
+        check_requests_time_out(&page, old.id).await?;
 
-        let new = elected_beyond(&page, &old, &far).await?;
+        let new = wait_for_majority_leader(&page, &old, &minority).await?;
         page.put_via("beyond", "3", new.id).await?;
         let frame = page.frame().await?;
-        let (near, beyond) = (of(&frame, old.id)?, of(&frame, new.id)?);
+        let (stale, current) = (find_store(&frame, old.id)?, find_store(&frame, new.id)?);
         ensure!(
-            near.commit == stands,
+            stale.commit == old_commit,
             "{} committed {} behind the partition",
             old.id,
-            near.commit
+            stale.commit
         );
         ensure!(
-            near.last.index > stands,
-            "{} did not even take the commands",
+            stale.last.index > old_commit,
+            "{} did not append the commands",
             old.id
         );
-        ensure!(beyond.commit > stands, "the majority committed nothing");
+        ensure!(
+            current.commit > old_commit,
+            "the majority committed nothing"
+        );
 
         page.click(&by("heal")).await?;
-        page.frame_with("the network is whole", |frame| {
+        page.frame_with("the network is healed", |frame| {
             frame.cut.is_empty().then_some(())
         })
         .await?;
-        all_logs_are_equal(&page).await?;
+        check_logs_converge(&page).await?;
         ensure!(page.get("beyond").await?.as_deref() == Some("3"));
         ensure!(page.get("before").await?.as_deref() == Some("1"));
         ensure!(
             page.get("lost").await?.is_none(),
-            "what nobody acknowledged came back"
+            "the uncommitted write survived"
         );
         Ok(())
     })
@@ -142,10 +152,10 @@ async fn isolated_leader_stalls_and_logs_converge_after_heal() -> Result<()> {
 }
 
 /// Waits until this store starts a pre-vote, because its election timer expired after `since`.
-async fn asks_first(page: &Page, store: StoreId, since: VirtualTime) -> Result<StoreFrame> {
-    let what = format!("{store} asks who would vote for it, after {since}");
+async fn wait_for_pre_vote(page: &Page, store: StoreId, since: VirtualTime) -> Result<StoreFrame> {
+    let what = format!("{store} starts a pre-vote after {since}");
     page.frame_with(&what, |frame| {
-        let found = of(frame, store).ok()?;
+        let found = find_store(frame, store).ok()?;
         let started = found.timer.map(|(started, _)| started)?;
         (found.role == Role::PreCandidate && started > since).then_some(found)
     })
@@ -154,46 +164,46 @@ async fn asks_first(page: &Page, store: StoreId, since: VirtualTime) -> Result<S
 
 #[tokio::test]
 async fn etcd_preset_keeps_term_of_isolated_store() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("&preset=etcd").await?;
-        page.data_is(&by("preset"), "value", "etcd").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&preset=etcd").await?;
+        page.wait_for_data(&by("preset"), "value", "etcd").await?;
         ensure!(page.text(&by("preset")).await? == "etcd");
         let leader = page.leader().await?.id;
-        let level = page.wait_for_convergence().await?;
-        let Some(lonely) = level.stores.iter().find(|store| store.id != leader) else {
-            bail!("a leader alone")
+        let converged = page.wait_for_convergence().await?;
+        let Some(isolated) = converged.stores.iter().find(|store| store.id != leader) else {
+            bail!("the cluster has no follower")
         };
 
-        let cut = cut_off(&page, &[lonely.id]).await?;
-        let before = of(&cut, lonely.id)?.term;
-        let first = asks_first(&page, lonely.id, cut.now).await?;
-        let shown = by("store").with("store", &lonely.id.get().to_string());
-        page.data_is(&shown, "role", "pre-candidate").await?;
+        let cut = partition_stores(&page, &[isolated.id]).await?;
+        let before = find_store(&cut, isolated.id)?.term;
+        let first = wait_for_pre_vote(&page, isolated.id, cut.now).await?;
+        let shown = by("store").with("store", &isolated.id.get().to_string());
+        page.wait_for_data(&shown, "role", "pre-candidate").await?;
         let since = first.timer.map_or(cut.now, |(started, _)| started);
-        let again = asks_first(&page, lonely.id, since).await?;
-        for asked in [first, again] {
+        let second = wait_for_pre_vote(&page, isolated.id, since).await?;
+        for attempt in [first, second] {
             ensure!(
-                asked.term == before,
+                attempt.term == before,
                 "{} went from term {before} to {}",
-                lonely.id,
-                asked.term
+                isolated.id,
+                attempt.term
             );
         }
 
-        let near = page.leader().await?;
+        let current = page.leader().await?;
         page.click(&by("heal")).await?;
-        let back = page.frame_with("it follows again", |frame| {
-            let found = of(frame, lonely.id).ok()?;
+        let rejoined = page.frame_with("the store is a follower again", |frame| {
+            let found = find_store(frame, isolated.id).ok()?;
             (found.role == Role::Follower && found.leader.is_some()).then_some(found)
         });
-        let back = back.await?;
+        let rejoined = rejoined.await?;
         ensure!(
-            (back.leader, back.term) == (Some(near.id), near.term),
-            "its coming back brought {:?} in term {} instead of {} in term {}",
-            back.leader,
-            back.term,
-            near.id,
-            near.term
+            (rejoined.leader, rejoined.term) == (Some(current.id), current.term),
+            "after rejoining, the leader is {:?} in term {}, expected {} in term {}",
+            rejoined.leader,
+            rejoined.term,
+            current.id,
+            current.term
         );
         Ok(())
     })
@@ -202,19 +212,20 @@ async fn etcd_preset_keeps_term_of_isolated_store() -> Result<()> {
 
 #[tokio::test]
 async fn clicking_link_opens_its_latency() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("").await?;
         page.leader().await?;
         let link = by("link-hit").with("from", "1").with("to", "2");
         page.click(&link).await?;
         for (entry, latency) in [("menu-slow-link", Some(200)), ("menu-usual-link", None)] {
             page.click(&by(entry)).await?;
-            let is_so = |frame: &Frame| {
-                let own = frame.links.iter().map(|link| link.plan.latency_ms_min);
-                let wanted = latency.into_iter().flat_map(|ms| [ms; 2]);
-                own.eq(wanted).then_some(())
+            let has_latency = |frame: &Frame| {
+                let actual = frame.links.iter().map(|link| link.plan.latency_ms_min);
+                let expected = latency.into_iter().flat_map(|ms| [ms; 2]);
+                actual.eq(expected).then_some(())
             };
-            page.frame_with("the link has this latency", is_so).await?;
+            page.frame_with("the link latency changes", has_latency)
+                .await?;
             if latency.is_some() {
                 let label = page.text(&by("link-own")).await?;
                 ensure!(label == "200 ms", "{label}");

@@ -8,12 +8,12 @@ use serde_json::{Value, json};
 use tests::harness::{Hosting, Options, Page, SUB_PATH, Server, TIMEOUT, run_parallel, until};
 
 /// Caches the page immediately. `boot.js` would do so only after a delay.
-const COPY: &str = "
+const CACHE_NOW: &str = "
     await navigator.serviceWorker.register('./offline.js');
     (await navigator.serviceWorker.ready).active.postMessage(null);";
 
 /// Waits until the deployed build is cached.
-pub(crate) const COPIED: &str = "
+pub(crate) const WAIT_FOR_CACHE: &str = "
     const list = await (await fetch('./files.json', { cache: 'no-store' })).json();
     for (;;) {
         const names = (await caches.keys()).filter((name) => name.endsWith(list.build));
@@ -24,7 +24,7 @@ pub(crate) const COPIED: &str = "
 
 /// Creates another build: tags the page and a script with its name, and updates their hashes in the
 /// file list. `a[1]` is code to prepend to the script.
-const NEXT_BUILD: &str = "
+const CREATE_BUILD: &str = "
     const hash = async (text) => {
         const bytes = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(text));
         return 'sha256-' + btoa(String.fromCharCode(...new Uint8Array(bytes)));
@@ -42,8 +42,8 @@ const NEXT_BUILD: &str = "
 /// Speeds up a script's timers by 100 times, because `boot.js` caches the page only after a delay.
 const FAST_TIMERS: &str = "const setTimeout = (task, ms) => self.setTimeout(task, ms / 100);";
 
-/// The builds of the page and of its script; empty for the first one.
-const SHOWN: &str = "
+/// Returns the build names of the page and of its script. Both are empty for the original build.
+const READ_BUILD_NAMES: &str = "
     const { page, script } = document.documentElement.dataset;
     return [page ?? '', script ?? ''];";
 
@@ -56,7 +56,7 @@ struct Build {
 
 impl Build {
     /// Hosts this build. Omitting its script simulates a partial upload.
-    fn hosted(&self, with_script: bool) -> Hosting {
+    fn to_hosting(&self, with_script: bool) -> Hosting {
         let mut pages = BTreeMap::from([
             (SUB_PATH.to_owned(), self.page.clone().into_bytes()),
             (
@@ -79,17 +79,17 @@ impl Build {
 
 fn static_host() -> Hosting {
     Hosting {
-        copies: true,
+        cacheable: true,
         ..Hosting::default()
     }
 }
 
 /// Reloads the page and returns the builds of the page and of its script. The driver's reload
 /// command would bypass the service worker in Firefox.
-async fn again(page: &Page) -> Result<[String; 2]> {
+async fn reload_page(page: &Page) -> Result<[String; 2]> {
     let reload = "window.isOld = true; location.reload(); return null;";
     page.script::<Value>(reload, &[]).await?;
-    until("the page is loaded again", TIMEOUT, || async {
+    until("the page has reloaded", TIMEOUT, || async {
         let is_new = "return !window.isOld || null";
         Ok(page
             .script::<Option<bool>>(is_new, &[])
@@ -98,20 +98,20 @@ async fn again(page: &Page) -> Result<[String; 2]> {
             .flatten())
     })
     .await?;
-    page.phase("open").await?;
-    page.script(SHOWN, &[]).await
+    page.wait_for_phase("open").await?;
+    page.script(READ_BUILD_NAMES, &[]).await
 }
 
 /// Reloads until the page is this build. The old build is served while the host is too slow.
-async fn turns_into(page: &Page, build: &str) -> Result<()> {
+async fn wait_for_build(page: &Page, build: &str) -> Result<()> {
     until(
         format!("the page is the {build} build"),
         TIMEOUT,
         || async {
-            let [page, script] = again(page).await?;
+            let [page, script] = reload_page(page).await?;
             ensure!(
                 page == script,
-                "the page is of {page:?}, its script of {script:?}"
+                "the page is from build {page:?}, but its script is from {script:?}"
             );
             Ok((page == build).then_some(()))
         },
@@ -120,33 +120,33 @@ async fn turns_into(page: &Page, build: &str) -> Result<()> {
 }
 
 /// Reloads the page while offline.
-async fn without_network(page: &Page, server: &Server) -> Result<[String; 2]> {
-    server.change(Hosting {
+async fn reload_offline(page: &Page, server: &Server) -> Result<[String; 2]> {
+    server.reconfigure(Hosting {
         is_down: true,
         ..Hosting::default()
     });
-    again(page).await
+    reload_page(page).await
 }
 
 #[tokio::test]
 async fn page_opens_offline_after_one_visit() -> Result<()> {
     run_parallel(|bench| async move {
-        let server = bench.host(static_host()).await?;
+        let server = bench.serve(static_host()).await?;
         let session = bench.browser(&Options::default()).await?;
         let page = Page::new(session, &server.url(&format!("{SUB_PATH}?stores=3")));
         // Any file on the host works as a context for creating a build.
         let file = server.url(&format!("{SUB_PATH}offline.js"));
         page.session.driver.goto(file.as_str()).await?;
         let fast = [json!("fast"), json!(FAST_TIMERS)];
-        let fast: Build = page.task(NEXT_BUILD, &fast).await?;
-        server.change(fast.hosted(true));
+        let fast: Build = page.task(CREATE_BUILD, &fast).await?;
+        server.reconfigure(fast.to_hosting(true));
 
         page.session.driver.goto(page.url.as_str()).await?;
-        page.phase("open").await?;
-        page.task::<Value>(COPIED, &[]).await?;
-        ensure!(without_network(&page, &server).await? == ["fast", "fast"]);
+        page.wait_for_phase("open").await?;
+        page.task::<Value>(WAIT_FOR_CACHE, &[]).await?;
+        ensure!(reload_offline(&page, &server).await? == ["fast", "fast"]);
         let leader = "return document.querySelector('[data-leader]')?.dataset.leader || null";
-        let leader = until("a store leads", TIMEOUT, || async {
+        let leader = until("a leader is elected", TIMEOUT, || async {
             page.script::<Option<String>>(leader, &[]).await
         });
         leader.await?;
@@ -158,35 +158,39 @@ async fn page_opens_offline_after_one_visit() -> Result<()> {
 #[tokio::test]
 async fn new_build_replaces_cached_build_atomically() -> Result<()> {
     run_parallel(|bench| async move {
-        let server = bench.host(static_host()).await?;
+        let server = bench.serve(static_host()).await?;
         let session = bench.browser(&Options::default()).await?;
         let page = Page::new(session, &server.url(SUB_PATH));
         page.session.driver.goto(page.url.as_str()).await?;
-        page.phase("open").await?;
-        page.task::<Value>(COPY, &[]).await?;
-        page.task::<Value>(COPIED, &[]).await?;
-        let second: Build = page.task(NEXT_BUILD, &[json!("second"), json!("")]).await?;
-        let third: Build = page.task(NEXT_BUILD, &[json!("third"), json!("")]).await?;
+        page.wait_for_phase("open").await?;
+        page.task::<Value>(CACHE_NOW, &[]).await?;
+        page.task::<Value>(WAIT_FOR_CACHE, &[]).await?;
+        let second: Build = page
+            .task(CREATE_BUILD, &[json!("second"), json!("")])
+            .await?;
+        let third: Build = page
+            .task(CREATE_BUILD, &[json!("third"), json!("")])
+            .await?;
 
         // While a build is only partially uploaded, the first one stays cached.
-        server.change(second.hosted(false));
-        again(&page).await?;
-        ensure!(without_network(&page, &server).await? == ["", ""]);
+        server.reconfigure(second.to_hosting(false));
+        reload_page(&page).await?;
+        ensure!(reload_offline(&page, &server).await? == ["", ""]);
 
-        server.change(second.hosted(true));
-        turns_into(&page, "second").await?;
-        page.task::<Value>(COPY, &[]).await?;
-        page.task::<Value>(COPIED, &[]).await?;
-        ensure!(without_network(&page, &server).await? == ["second", "second"]);
+        server.reconfigure(second.to_hosting(true));
+        wait_for_build(&page, "second").await?;
+        page.task::<Value>(CACHE_NOW, &[]).await?;
+        page.task::<Value>(WAIT_FOR_CACHE, &[]).await?;
+        ensure!(reload_offline(&page, &server).await? == ["second", "second"]);
 
         // Simulate a development server at the same URL.
-        server.change(Hosting {
-            copies: false,
-            ..third.hosted(true)
+        server.reconfigure(Hosting {
+            cacheable: false,
+            ..third.to_hosting(true)
         });
-        turns_into(&page, "third").await?;
-        let copies = "return (await caches.keys()).length;";
-        ensure!(page.task::<u64>(copies, &[]).await? == 0);
+        wait_for_build(&page, "third").await?;
+        let count_caches = "return (await caches.keys()).length;";
+        ensure!(page.task::<u64>(count_caches, &[]).await? == 0);
         Ok(())
     })
     .await

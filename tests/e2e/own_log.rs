@@ -5,10 +5,10 @@ use anyhow::{Result, ensure};
 use serde_json::json;
 use tests::harness::{by, run_parallel};
 
-use crate::{own_raft::says, rows::press, screens::check};
+use crate::{own_raft::wait_for_text, rows::press, screens::audit_page};
 
 /// Drops a file with the text `a[0]` on the page.
-pub(crate) const DROP: &str = "
+pub(crate) const DROP_LOG: &str = "
     const data = new DataTransfer();
     data.items.add(new File([a[0]], 'raft.log'));
     const options = { dataTransfer: data, bubbles: true, cancelable: true };
@@ -16,14 +16,14 @@ pub(crate) const DROP: &str = "
     return null;";
 
 /// S1 replaces an entry that it had committed.
-pub(crate) const REPLACED: &str = r#"
+pub(crate) const REPLACED_ENTRY_LOG: &str = r#"
 {"us":10,"id":1,"life":1,"term":3,"vote":2,"commit":4,"last":4,"log":[[0,0],[1,1],[3,2]]}
 {"us":20,"id":2,"life":1,"term":3,"leads":true,"commit":4,"last":4,"log":[[0,0],[1,1],[3,2]]}
 {"us":30,"id":1,"life":1,"term":4,"vote":2,"commit":4,"last":4,"log":[[0,0],[1,1],[3,3]]}
 "#;
 
 /// S1 votes twice in a term.
-const LOG: &str = r#"
+const DOUBLE_VOTE_LOG: &str = r#"
 {"id":0,"life":1,"term":2,"vote":0,"leads":true}
 {"id":1,"life":1,"term":2,"vote":0}
 {"id":2,"life":1,"term":2,"vote":0}
@@ -31,7 +31,7 @@ const LOG: &str = r#"
 "#;
 
 /// A student's free-form log with two leaders in one term.
-pub(crate) const FREE_TEXT: &str = "S0 becomes leader in term 2\nS1 becomes leader in term 2\n\
+pub(crate) const FREE_TEXT_LOG: &str = "S0 becomes leader in term 2\nS1 becomes leader in term 2\n\
     --- FAIL: TestReElection3A (5.01s)\n    config.go:400: term 2 has 2 (>1) leaders\n";
 
 #[tokio::test]
@@ -39,12 +39,12 @@ async fn dropped_log_shows_violation_and_example_run() -> Result<()> {
     run_parallel(|bench| async move {
         let page = bench.page("").await?;
         page.leader().await?;
-        let _: serde_json::Value = page.task(DROP, &[json!(LOG)]).await?;
+        let _: serde_json::Value = page.task(DROP_LOG, &[json!(DOUBLE_VOTE_LOG)]).await?;
         let report = by("own-log-report").with("verdict", "broken");
         page.find(&report).await?;
         page.find(&by("own-log-proof").with("rule", "R9")).await?;
         page.click(&by("own-log-watch")).await?;
-        page.data_is(&by("past"), "moving", "false").await?;
+        page.wait_for_data(&by("past"), "moving", "false").await?;
         page.find(&by("shown-bug")).await.map(drop)
     })
     .await
@@ -55,7 +55,7 @@ async fn uncheckable_log_suggests_kit() -> Result<()> {
     run_parallel(|bench| async move {
         let page = bench.page("").await?;
         page.leader().await?;
-        let _: serde_json::Value = page.task(DROP, &[json!(FREE_TEXT)]).await?;
+        let _: serde_json::Value = page.task(DROP_LOG, &[json!(FREE_TEXT_LOG)]).await?;
         let report = by("own-log-report").with("verdict", "nothing");
         page.find(&report).await?;
         page.click(&by("own-log-own-raft")).await?;
@@ -78,8 +78,8 @@ async fn example_log_shows_violation() -> Result<()> {
         page.find(&by("store").with("mark", "is-broken")).await?;
         let marks = "return document.querySelectorAll('[data-testid=timeline-moment]').length;";
         ensure!(page.task::<u32>(marks, &[]).await? == 2);
-        says(&page, "own-fields", "vote").await?;
-        check(&page, bench.kind, "the run in a log").await?;
+        wait_for_text(&page, "own-fields", "vote").await?;
+        audit_page(&page, bench.kind, "the run in a log").await?;
         page.click(&by("own-back")).await?;
         // The test's failure message links to the symptom finder.
         page.click(&by("own-log-finder")).await?;

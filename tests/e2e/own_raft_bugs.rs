@@ -8,14 +8,14 @@ use serde::Deserialize;
 use tests::harness::{root, run_parallel};
 use tokio::process::Command;
 
-use crate::own_raft::build_changed;
+use crate::own_raft::build_patched_lab;
 
 /// A mistake in a file of our lab.
 struct Mistake {
     /// `mutex/raft.go`, or the service above it.
     file: &'static str,
     /// Tests with this in their name must find it: a part of the lab, or one test.
-    part: &'static str,
+    test_filter: &'static str,
     /// Number of runs needed to find it.
     runs: u32,
     /// Replacements to apply to the solution, as `(old, new)`.
@@ -28,22 +28,22 @@ struct Mistake {
 
 /// A bug as reported by `check-raft --json`.
 #[derive(Debug, Deserialize)]
-struct Said {
+struct ReportedBug {
     kind: String,
     line: Option<String>,
 }
 
 #[derive(Deserialize)]
-struct Answer {
-    bugs: Vec<Said>,
+struct Report {
+    bugs: Vec<ReportedBug>,
 }
 
-const RAFT: &str = "mutex/raft.go";
-const SERVICE: &str = "kvraft/server.go";
+const RAFT_FILE: &str = "mutex/raft.go";
+const SERVICE_FILE: &str = "kvraft/server.go";
 
-const VOTE_NOT_SAVED: Mistake = Mistake {
-    file: RAFT,
-    part: "3C",
+const VOTE_NOT_PERSISTED: Mistake = Mistake {
+    file: RAFT_FILE,
+    test_filter: "3C",
     runs: 16,
     changes: &[(
         "\t\trf.votedFor = args.CandidateId\n\t\trf.persist(rf.persister.ReadSnapshot())\n",
@@ -54,8 +54,8 @@ const VOTE_NOT_SAVED: Mistake = Mistake {
 };
 
 const OLD_TERM_COMMITTED: Mistake = Mistake {
-    file: RAFT,
-    part: "3C",
+    file: RAFT_FILE,
+    test_filter: "3C",
     runs: 12,
     changes: &[(
         "\t\tif rf.entry(index).Term != rf.currentTerm {\n\t\t\treturn\n\t\t}\n",
@@ -66,8 +66,8 @@ const OLD_TERM_COMMITTED: Mistake = Mistake {
 };
 
 const LOGS_NOT_COMPARED: Mistake = Mistake {
-    file: RAFT,
-    part: "3B",
+    file: RAFT_FILE,
+    test_filter: "3B",
     runs: 14,
     changes: &[("canVote && isUpToDate", "canVote && (isUpToDate || true)")],
     kind: "A server votes for a candidate with an outdated log",
@@ -75,17 +75,17 @@ const LOGS_NOT_COMPARED: Mistake = Mistake {
 };
 
 const NO_STEP_DOWN: Mistake = Mistake {
-    file: RAFT,
-    part: "3A",
+    file: RAFT_FILE,
+    test_filter: "3A",
     runs: 6,
     changes: &[("\trf.state = follower\n\tif term", "\tif term")],
     kind: "A leader does not step down in a newer term",
     line: "rf.currentTerm = term",
 };
 
-const OLD_APPEND_CUTS: Mistake = Mistake {
-    file: RAFT,
-    part: "3B",
+const STALE_APPEND_TRUNCATES_LOG: Mistake = Mistake {
+    file: RAFT_FILE,
+    test_filter: "3B",
     runs: 24,
     changes: &[(
         "if index > rf.lastIndex() || rf.entry(index).Term != entry.Term {",
@@ -95,9 +95,9 @@ const OLD_APPEND_CUTS: Mistake = Mistake {
     line: "rf.log = append(rf.log[:kept:kept], args.Entries[i:]...)",
 };
 
-const TWO_VOTES: Mistake = Mistake {
-    file: RAFT,
-    part: "3A",
+const DOUBLE_VOTE: Mistake = Mistake {
+    file: RAFT_FILE,
+    test_filter: "3A",
     runs: 24,
     changes: &[(
         "canVote := rf.votedFor == -1 || rf.votedFor == args.CandidateId",
@@ -107,9 +107,9 @@ const TWO_VOTES: Mistake = Mistake {
     line: "rf.votedFor = args.CandidateId",
 };
 
-const APPLIED_AGAIN: Mistake = Mistake {
-    file: RAFT,
-    part: "3B",
+const ENTRY_APPLIED_TWICE: Mistake = Mistake {
+    file: RAFT_FILE,
+    test_filter: "3B",
     runs: 8,
     changes: &[(
         "\trf.state = leader\n",
@@ -119,9 +119,9 @@ const APPLIED_AGAIN: Mistake = Mistake {
     line: "rf.lastApplied = rf.lastIncludedIndex",
 };
 
-const SENT_ENTRIES_CHANGE: Mistake = Mistake {
-    file: RAFT,
-    part: "Figure8Unreliable3C",
+const SENT_ENTRIES_MUTATED: Mistake = Mistake {
+    file: RAFT_FILE,
+    test_filter: "Figure8Unreliable3C",
     runs: 12,
     changes: &[
         (
@@ -134,9 +134,9 @@ const SENT_ENTRIES_CHANGE: Mistake = Mistake {
     line: "entries := rf.log[previous+1-rf.lastIncludedIndex:]",
 };
 
-const ENTRIES_NOT_SAVED: Mistake = Mistake {
-    file: RAFT,
-    part: "3C",
+const ENTRIES_NOT_PERSISTED: Mistake = Mistake {
+    file: RAFT_FILE,
+    test_filter: "3C",
     runs: 4,
     changes: &[(
         "args.Entries[i:]...)\n\t\t\trf.persist(rf.persister.ReadSnapshot())\n",
@@ -146,9 +146,9 @@ const ENTRIES_NOT_SAVED: Mistake = Mistake {
     line: "rf.log = append(rf.log[:kept:kept], args.Entries[i:]...)",
 };
 
-const TIMER_ALWAYS_RESTARTS: Mistake = Mistake {
-    file: RAFT,
-    part: "3B",
+const REJECTED_VOTE_RESETS_TIMER: Mistake = Mistake {
+    file: RAFT_FILE,
+    test_filter: "3B",
     runs: 24,
     changes: &[(
         "\treply.Term = rf.currentTerm\n\tisUpToDate",
@@ -158,9 +158,9 @@ const TIMER_ALWAYS_RESTARTS: Mistake = Mistake {
     line: "rf.resetElectionTime()",
 };
 
-const OLD_ANSWERS_COUNT: Mistake = Mistake {
-    file: RAFT,
-    part: "Figure8Unreliable3C",
+const STALE_REPLY_COUNTED: Mistake = Mistake {
+    file: RAFT_FILE,
+    test_filter: "Figure8Unreliable3C",
     runs: 12,
     changes: &[(
         "rf.state != leader || rf.currentTerm != args.Term",
@@ -170,9 +170,9 @@ const OLD_ANSWERS_COUNT: Mistake = Mistake {
     line: "rf.matchIndex[i] = max(rf.matchIndex[i], args.PrevLogIndex+len(args.Entries))",
 };
 
-const REQUESTS_HAPPEN_TWICE: Mistake = Mistake {
-    file: SERVICE,
-    part: "Unreliable3A",
+const DUPLICATE_REQUEST_APPLIED: Mistake = Mistake {
+    file: SERVICE_FILE,
+    test_filter: "Unreliable3A",
     runs: 3,
     changes: &[(
         "args.Request > kv.state.Done[args.Client]",
@@ -182,9 +182,9 @@ const REQUESTS_HAPPEN_TWICE: Mistake = Mistake {
     line: "",
 };
 
-const CLIENTS_FORGOTTEN_AT_SNAPSHOT: Mistake = Mistake {
-    file: SERVICE,
-    part: "Snapshot3B",
+const SNAPSHOT_DROPS_SESSIONS: Mistake = Mistake {
+    file: SERVICE_FILE,
+    test_filter: "Snapshot3B",
     runs: 30,
     changes: &[(
         "Decode(&kv.state); err != nil {\n\t\tpanic(err)\n\t}\n",
@@ -195,76 +195,76 @@ const CLIENTS_FORGOTTEN_AT_SNAPSHOT: Mistake = Mistake {
 };
 
 /// Searches for the mistake as a student would, and checks the report.
-async fn is_named(folder: &Path, mistake: &Mistake) -> Result<()> {
+async fn assert_reported(dir: &Path, mistake: &Mistake) -> Result<()> {
     let code = std::fs::read_to_string(root().join("tests/lab").join(mistake.file))?;
     let mut source = code.clone();
     for (old, new) in mistake.changes {
-        ensure!(source.contains(old), "the solution has no text `{old}`");
+        ensure!(source.contains(old), "`{old}` not found in the solution");
         source = source.replacen(old, new, 1);
     }
-    let program = build_changed(folder, mistake.file, Some((&code, &source))).await?;
-    let tools = std::env::var("E2E_TOOLS").context("E2E_TOOLS names no program")?;
-    let page = std::env::var("E2E_DIST").context("E2E_DIST names no page")?;
+    let program = build_patched_lab(dir, mistake.file, Some((&code, &source))).await?;
+    let tools = std::env::var("E2E_TOOLS").context("E2E_TOOLS is not set")?;
+    let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
     let mut command = Command::new(tools);
     command.arg("check-raft").arg(&program);
-    command.args(["--json", "--runner", &page, "--test", mistake.part]);
+    command.args(["--json", "--runner", &page, "--test", mistake.test_filter]);
     // Each job compiles the program separately.
     command.args(["--schedules", &mistake.runs.to_string(), "--jobs", "1"]);
-    let output = command.output().await.context("the tools do not start")?;
-    let answer = serde_json::from_slice::<Answer>(&output.stdout);
-    let bugs = answer.with_context(|| String::from_utf8_lossy(&output.stderr).into_owned())?;
-    let is_meant = |said: &Said| {
-        let line = said.line.as_ref().and_then(|line| {
+    let output = command.output().await.context("failed to run check-raft")?;
+    let report = serde_json::from_slice::<Report>(&output.stdout);
+    let report = report.with_context(|| String::from_utf8_lossy(&output.stderr).into_owned())?;
+    let is_expected = |bug: &ReportedBug| {
+        let line = bug.line.as_ref().and_then(|line| {
             let number: usize = line.strip_prefix("raft.go:")?.parse().ok()?;
             source.lines().nth(number.checked_sub(1)?)
         });
-        let is_line = line.map_or(mistake.line.is_empty(), |line| line.contains(mistake.line));
-        said.kind == mistake.kind && is_line
+        let line_matches = line.map_or(mistake.line.is_empty(), |line| line.contains(mistake.line));
+        bug.kind == mistake.kind && line_matches
     };
     let Mistake { kind, line, .. } = mistake;
     ensure!(
-        bugs.bugs.iter().any(is_meant),
-        "no \"{kind}\" in `{line}`: {:#?}",
-        bugs.bugs
+        report.bugs.iter().any(is_expected),
+        "expected \"{kind}\" at `{line}`, got: {:#?}",
+        report.bugs
     );
     Ok(())
 }
 
-async fn are_named(mistakes: &[Mistake]) -> Result<()> {
-    let folder = tempfile::tempdir()?;
-    let mut missed = Vec::new();
-    for (nth, mistake) in mistakes.iter().enumerate() {
-        let own = folder.path().join(nth.to_string());
-        if let Err(error) = is_named(&own, mistake).await {
-            missed.push(format!("{error:#}"));
+async fn assert_all_reported(mistakes: &[Mistake]) -> Result<()> {
+    let dir = tempfile::tempdir()?;
+    let mut failures = Vec::new();
+    for (index, mistake) in mistakes.iter().enumerate() {
+        let mistake_dir = dir.path().join(index.to_string());
+        if let Err(error) = assert_reported(&mistake_dir, mistake).await {
+            failures.push(format!("{error:#}"));
         }
     }
-    ensure!(missed.is_empty(), "{}", missed.join("\n"));
+    ensure!(failures.is_empty(), "{}", failures.join("\n"));
     Ok(())
 }
 
 #[tokio::test]
 async fn impossible_client_response_is_reported() -> Result<()> {
-    run_parallel(|_| async { are_named(&[REQUESTS_HAPPEN_TWICE]).await }).await
+    run_parallel(|_| async { assert_all_reported(&[DUPLICATE_REQUEST_APPLIED]).await }).await
 }
 
 #[tokio::test]
-#[ignore = "further bugs"]
+#[ignore = "slow: more bugs"]
 async fn common_mistakes_are_reported_with_source_lines() -> Result<()> {
     run_parallel(|_| async {
-        are_named(&[
+        assert_all_reported(&[
             OLD_TERM_COMMITTED,
-            APPLIED_AGAIN,
-            VOTE_NOT_SAVED,
+            ENTRY_APPLIED_TWICE,
+            VOTE_NOT_PERSISTED,
             LOGS_NOT_COMPARED,
             NO_STEP_DOWN,
-            OLD_APPEND_CUTS,
-            TWO_VOTES,
-            SENT_ENTRIES_CHANGE,
-            ENTRIES_NOT_SAVED,
-            TIMER_ALWAYS_RESTARTS,
-            CLIENTS_FORGOTTEN_AT_SNAPSHOT,
-            OLD_ANSWERS_COUNT,
+            STALE_APPEND_TRUNCATES_LOG,
+            DOUBLE_VOTE,
+            SENT_ENTRIES_MUTATED,
+            ENTRIES_NOT_PERSISTED,
+            REJECTED_VOTE_RESETS_TIMER,
+            SNAPSHOT_DROPS_SESSIONS,
+            STALE_REPLY_COUNTED,
         ])
         .await
     })

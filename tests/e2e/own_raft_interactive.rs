@@ -23,105 +23,109 @@ use types::{
 };
 
 use crate::{
-    own_raft::{build, choose_file, says, stop_search},
+    own_raft::{build_lab, choose_file, stop_search, wait_for_text},
     rows::press,
-    screens::check,
+    screens::audit_page,
 };
 
 const LAUNCHER: &str = include_str!("../../crates/dev/cli/src/check_raft/launcher.mjs");
 /// A leader keeps its role when it learns of a newer term.
 const NO_STEP_DOWN: (&str, &str) = ("\trf.state = follower\n\tif term", "\tif term");
 /// A test of our lab, and its index in the test list.
-const TEST: &str = "TestFailAgree3B";
-const TEST_PLACE: u16 = 4;
-const SERVERS: OtherRun = OtherRun::Servers {
+const TEST_NAME: &str = "TestFailAgree3B";
+const TEST_INDEX: u16 = 4;
+const FIVE_SERVERS: OtherRun = OtherRun::Servers {
     servers: 5,
     delay_us: 8_000,
     seed: 1,
 };
 
 /// The worker, in a process that is killed on drop.
-struct Stage {
+struct LabWorker {
     _process: Child,
-    questions: ChildStdin,
-    answers: ChildStdout,
+    stdin: ChildStdin,
+    stdout: ChildStdout,
 }
 
-impl Stage {
+impl LabWorker {
     async fn open(program: &Path) -> Result<Self> {
-        let page = std::env::var("E2E_DIST").context("E2E_DIST names no page")?;
+        let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
         let mut command = Command::new("node");
         command.args(["--input-type=module", "--eval", LAUNCHER, "--", &page]);
         command.arg(program).arg("trace").kill_on_drop(true);
         command.stdin(Stdio::piped()).stdout(Stdio::piped());
-        let mut process = command.spawn().context("Node does not start")?;
-        let (questions, answers) = (process.stdin.take(), process.stdout.take());
-        let mut stage = Self {
+        let mut process = command.spawn().context("failed to run node")?;
+        let (stdin, stdout) = (process.stdin.take(), process.stdout.take());
+        let mut worker = Self {
             _process: process,
-            questions: questions.context("no input")?,
-            answers: answers.context("no output")?,
+            stdin: stdin.context("stdin is not piped")?,
+            stdout: stdout.context("stdout is not piped")?,
         };
-        stage.send(&std::fs::read(program)?).await?;
-        Ok(stage)
+        worker.send(&std::fs::read(program)?).await?;
+        Ok(worker)
     }
 
     async fn send(&mut self, bytes: &[u8]) -> Result<()> {
         let length = u32::try_from(bytes.len())?;
-        self.questions.write_all(&length.to_le_bytes()).await?;
-        self.questions.write_all(bytes).await?;
-        Ok(self.questions.flush().await?)
+        self.stdin.write_all(&length.to_le_bytes()).await?;
+        self.stdin.write_all(bytes).await?;
+        Ok(self.stdin.flush().await?)
     }
 
-    async fn ask(&mut self, message: ToConductor) -> Result<FromConductor> {
+    async fn call(&mut self, message: ToConductor) -> Result<FromConductor> {
         let request = ToLab::Stage(0, StageRequest::Conductor(Box::new(message)));
         self.send(&codec::encode(&request)).await?;
-        let length = self.answers.read_u32_le().await.context("no answer")?;
+        let length = self
+            .stdout
+            .read_u32_le()
+            .await
+            .context("failed to read the response")?;
         let mut bytes = vec![0; usize::try_from(length)?];
-        self.answers.read_exact(&mut bytes).await?;
+        self.stdout.read_exact(&mut bytes).await?;
         match codec::decode::<Vec<FromLab>>(&bytes)?.into_iter().next() {
-            Some(FromLab::Conductor(answer)) => Ok(*answer),
+            Some(FromLab::Conductor(response)) => Ok(*response),
             other => bail!("{other:?}"),
         }
     }
 
     async fn replay(&mut self, message: ToConductor) -> Result<ReplayResult> {
-        match self.ask(message).await? {
+        match self.call(message).await? {
             FromConductor::Replay { result, .. } => Ok(result?),
             other => bail!("{other:?}"),
         }
     }
 
     async fn act(&mut self, action: Action) -> Result<Result<ActionOutcome, Misuse>> {
-        match self.ask(ToConductor::Act { id: 1, action }).await? {
+        match self.call(ToConductor::Act { id: 1, action }).await? {
             FromConductor::Acted { result, .. } => Ok(result),
             other => bail!("{other:?}"),
         }
     }
 
     /// Seeks to `ms` virtual milliseconds. Returns the frame and any invariant violated by then.
-    async fn go(&mut self, ms: u64) -> Result<(Frame, Option<Invariant>)> {
+    async fn seek(&mut self, ms: u64) -> Result<(Frame, Option<Invariant>)> {
         let job = ReplayJob::Go {
             to: Goal::Time(VirtualTime::new(ms * 1_000)),
             region: RegionId::new(1),
         };
         let result = self.replay(ToConductor::Replay { id: 1, job }).await?;
-        let broken = result.violation.map(|violation| violation.invariant);
-        Ok((*result.frame.context("no frame")?, broken))
+        let violated = result.violation.map(|violation| violation.invariant);
+        Ok((*result.frame.context("no frame")?, violated))
     }
 }
 
 /// The running leader with the highest term.
 fn leader(frame: &Frame) -> Result<StoreId> {
-    let leads = |store: &&types::frame::StoreFrame| {
+    let is_leader = |store: &&types::frame::StoreFrame| {
         store.role == Role::Leader && store.life == ProcessStatus::Up
     };
-    let leaders = frame.stores.iter().filter(leads);
+    let leaders = frame.stores.iter().filter(is_leader);
     let newest = leaders.max_by_key(|store| store.term);
-    newest.map(|store| store.id).context("nobody leads")
+    newest.map(|store| store.id).context("no leader")
 }
 
-/// Separates a server from all others.
-fn isolated(frame: &Frame, server: StoreId) -> Action {
+/// Returns the partition that isolates `server`.
+fn isolate(frame: &Frame, server: StoreId) -> Action {
     let others = frame.stores.iter().map(|store| store.id);
     let others = others.filter(|store| *store != server).collect();
     Action::Partition {
@@ -129,7 +133,7 @@ fn isolated(frame: &Frame, server: StoreId) -> Action {
     }
 }
 
-fn command(text: &'static str) -> Action {
+fn put_action(text: &'static str) -> Action {
     Action::Submit {
         command: types::store::Command::Put {
             cf: types::store::ColumnFamily::Default,
@@ -141,72 +145,75 @@ fn command(text: &'static str) -> Action {
 }
 
 /// Isolates the leader, then crashes and restarts the next one. Returns the observed frames.
-async fn play(stage: &mut Stage) -> Result<Vec<Frame>> {
-    let run = SERVERS;
-    stage.replay(ToConductor::Watch { id: 1, run }).await?;
-    let (begin, _) = stage.go(1_500).await?;
-    let first = leader(&begin)?;
-    stage.act(isolated(&begin, first)).await??;
-    let (parted, _) = stage.go(3_500).await?;
-    let second = leader(&parted)?;
+async fn run_fault_sequence(worker: &mut LabWorker) -> Result<Vec<Frame>> {
+    let run = FIVE_SERVERS;
+    worker.replay(ToConductor::Watch { id: 1, run }).await?;
+    let (initial, _) = worker.seek(1_500).await?;
+    let first = leader(&initial)?;
+    worker.act(isolate(&initial, first)).await??;
+    let (partitioned, _) = worker.seek(3_500).await?;
+    let second = leader(&partitioned)?;
     ensure!(
-        second != first && parted.blocked.len() == 8,
-        "{first} leads"
+        second != first && partitioned.blocked.len() == 8,
+        "expected a partition and a leader other than {first}"
     );
-    stage.act(command("101")).await??;
-    let (written, _) = stage.go(4_000).await?;
+    worker.act(put_action("101")).await??;
+    let (written, _) = worker.seek(4_000).await?;
     let commits = written.stores.iter().map(|store| store.commit.get());
     ensure!(commits.clone().filter(|commit| *commit == 1).count() == 4);
-    stage.act(Action::Heal).await??;
-    stage.act(Action::Crash { store: second }).await??;
-    let refused = stage.act(Action::Crash { store: second }).await?;
-    ensure!(refused == Err(Misuse::NotRunning { store: second }));
-    let (crashed, _) = stage.go(6_000).await?;
+    worker.act(Action::Heal).await??;
+    worker.act(Action::Crash { store: second }).await??;
+    let second_crash = worker.act(Action::Crash { store: second }).await?;
+    ensure!(second_crash == Err(Misuse::NotRunning { store: second }));
+    let (crashed, _) = worker.seek(6_000).await?;
     ensure!(leader(&crashed)? != second);
-    stage.act(Action::Start { store: second }).await??;
-    stage.act(command("102")).await??;
-    let (whole, broken) = stage.go(7_500).await?;
-    ensure!(broken.is_none(), "{broken:?}");
-    let has_all = whole
+    worker.act(Action::Start { store: second }).await??;
+    worker.act(put_action("102")).await??;
+    let (recovered, violated) = worker.seek(7_500).await?;
+    ensure!(violated.is_none(), "{violated:?}");
+    let all_caught_up = recovered
         .stores
         .iter()
         .all(|store| store.life == ProcessStatus::Up && store.commit.get() >= 2);
-    ensure!(has_all, "{:#?}", whole.stores);
-    Ok(vec![begin, parted, written, crashed, whole])
+    ensure!(all_caught_up, "{:#?}", recovered.stores);
+    Ok(vec![initial, partitioned, written, crashed, recovered])
 }
 
 /// The user crashes the leader in the middle of a test. The run is unchanged up to that point.
-async fn goes_on_from_a_test(stage: &mut Stage, program: &Path, folder: &Path) -> Result<()> {
-    let tools = std::env::var("E2E_TOOLS").context("E2E_TOOLS names no program")?;
-    let page = std::env::var("E2E_DIST").context("E2E_DIST names no page")?;
-    let trace = folder.join("run.jsonl");
+async fn check_crash_during_test(worker: &mut LabWorker, program: &Path, dir: &Path) -> Result<()> {
+    let tools = std::env::var("E2E_TOOLS").context("E2E_TOOLS is not set")?;
+    let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
+    let trace = dir.join("run.jsonl");
     let mut command = Command::new(tools);
     command
         .arg("check-raft")
         .arg(program)
         .arg("--trace")
         .arg(&trace);
-    command.args(["--runner", &page, "--test", TEST, "--schedule", "1"]);
-    let output = command.output().await.context("the tools do not start")?;
+    command.args(["--runner", &page, "--test", TEST_NAME, "--schedule", "1"]);
+    let output = command.output().await.context("failed to run check-raft")?;
     ensure!(output.status.success(), "{output:?}");
     let run = OtherRun::Trace {
         lines: std::fs::read(&trace)?,
         at: VirtualTime::new(1_234_000),
         server: None,
         entry: 0,
-        schedule: Some((TEST_PLACE, 1)),
+        schedule: Some((TEST_INDEX, 1)),
     };
-    let opened = stage.replay(ToConductor::Watch { id: 1, run }).await?;
+    let opened = worker.replay(ToConductor::Watch { id: 1, run }).await?;
     let shown = opened.frame.context("no frame")?;
     let store = leader(&shown)?;
-    stage.act(Action::Crash { store }).await??;
-    let (before, _) = stage.go(1_233).await?;
-    ensure!(before.stores == shown.stores, "it is another run");
+    worker.act(Action::Crash { store }).await??;
+    let (before, _) = worker.seek(1_233).await?;
+    ensure!(
+        before.stores == shown.stores,
+        "the run diverged before the crash"
+    );
     // The test had already isolated a third server, and injects no further faults.
     ensure!(shown.blocked.len() == 4, "{:?}", shown.blocked);
-    stage.go(1_500).await?;
-    stage.act(Action::Heal).await??;
-    let (after, _) = stage.go(4_000).await?;
+    worker.seek(1_500).await?;
+    worker.act(Action::Heal).await??;
+    let (after, _) = worker.seek(4_000).await?;
     let new = leader(&after)?;
     ensure!(
         new != store && after.blocked.is_empty(),
@@ -219,21 +226,27 @@ async fn goes_on_from_a_test(stage: &mut Stage, program: &Path, folder: &Path) -
 #[tokio::test]
 async fn interactive_session_is_deterministic() -> Result<()> {
     run_parallel(|_| async {
-        let folder = tempfile::tempdir()?;
-        let program = build(folder.path(), None).await?;
-        let mut stage = Stage::open(&program).await?;
-        let first = play(&mut stage).await?;
-        ensure!(play(&mut stage).await? == first, "another run");
+        let dir = tempfile::tempdir()?;
+        let program = build_lab(dir.path(), None).await?;
+        let mut worker = LabWorker::open(&program).await?;
+        let first = run_fault_sequence(&mut worker).await?;
+        ensure!(
+            run_fault_sequence(&mut worker).await? == first,
+            "the runs differ"
+        );
         // An action at an earlier moment makes the run diverge.
-        let (earlier, _) = stage.go(3_500).await?;
+        let (earlier, _) = worker.seek(3_500).await?;
         ensure!(earlier.stores == first[1].stores);
-        stage.act(Action::Heal).await??;
-        let (other, _) = stage.go(5_000).await?;
+        worker.act(Action::Heal).await??;
+        let (other, _) = worker.seek(5_000).await?;
         ensure!(
             other.blocked.is_empty()
-                && other.stores.iter().all(|one| one.life == ProcessStatus::Up)
+                && other
+                    .stores
+                    .iter()
+                    .all(|store| store.life == ProcessStatus::Up)
         );
-        goes_on_from_a_test(&mut stage, &program, folder.path()).await
+        check_crash_during_test(&mut worker, &program, dir.path()).await
     })
     .await
 }
@@ -242,9 +255,9 @@ async fn interactive_session_is_deterministic() -> Result<()> {
 async fn hold_and_release(page: &Page) -> Result<()> {
     let (held, play) = (by("message").with("held", "hand"), by("transport-play"));
     page.click(&play).await?;
-    page.data_is(&play, "running", "false").await?;
+    page.wait_for_data(&play, "running", "false").await?;
     // Heartbeats are sent together, so an extra step is harmless.
-    until("a message is on its way", TIMEOUT, || async {
+    until("a message is in flight", TIMEOUT, || async {
         page.click(&by("past-forward")).await?;
         Ok((!page.dots().await?.is_empty()).then_some(()))
     })
@@ -254,7 +267,7 @@ async fn hold_and_release(page: &Page) -> Result<()> {
     page.find(&held).await?;
     for running in ["true", "false"] {
         page.click(&play).await?;
-        page.data_is(&play, "running", running).await?;
+        page.wait_for_data(&play, "running", running).await?;
     }
     // Another message may be covering it. If so, advance time.
     let pill = held.clone().inside("pill");
@@ -272,7 +285,7 @@ async fn hold_and_release(page: &Page) -> Result<()> {
         Ok(is_on_top.then_some(()))
     })
     .await?;
-    page.press_on(&pill).await?;
+    page.click_center(&pill).await?;
     page.click(&by("menu-release")).await?;
     until("no message is held", TIMEOUT, || async {
         Ok(page.data::<Dot>(&held).await?.is_empty().then_some(()))
@@ -283,8 +296,8 @@ async fn hold_and_release(page: &Page) -> Result<()> {
 #[tokio::test]
 async fn servers_without_test_can_be_crashed_on_stage() -> Result<()> {
     run_parallel(|bench| async move {
-        let folder = tempfile::tempdir()?;
-        let program = build(folder.path(), None).await?;
+        let dir = tempfile::tempdir()?;
+        let program = build_lab(dir.path(), None).await?;
         let page = bench.page("&own_raft=1").await?;
         choose_file(&page, &program).await?;
         stop_search(&page).await?;
@@ -293,7 +306,7 @@ async fn servers_without_test_can_be_crashed_on_stage() -> Result<()> {
         page.click(&by("store").with("store", "1")).await?;
         page.find(&by("own-fields").with("server", "1")).await?;
         page.click(&by("own-command-send")).await?;
-        says(&page, "own-fields", "commitIndex 1").await?;
+        wait_for_text(&page, "own-fields", "commitIndex 1").await?;
         // Before the crash, because a message to a crashed server may be lost already.
         hold_and_release(&page).await?;
         page.click(&by("transport-play")).await?;
@@ -302,7 +315,7 @@ async fn servers_without_test_can_be_crashed_on_stage() -> Result<()> {
         page.click(&by("do-crash")).await?;
         page.find(&by("store").with("store", "1").with("life", "crashed"))
             .await?;
-        check(&page, bench.kind, "live servers").await?;
+        audit_page(&page, bench.kind, "live servers").await?;
         page.click(&by("own-back")).await?;
         page.find(&by("own-title")).await?;
         Ok(())
@@ -313,19 +326,25 @@ async fn servers_without_test_can_be_crashed_on_stage() -> Result<()> {
 #[tokio::test]
 async fn violation_stops_interactive_servers() -> Result<()> {
     run_parallel(|_| async {
-        let folder = tempfile::tempdir()?;
-        let program = build(folder.path(), Some(NO_STEP_DOWN)).await?;
-        let mut stage = Stage::open(&program).await?;
-        let run = SERVERS;
-        stage.replay(ToConductor::Watch { id: 1, run }).await?;
-        let (begin, _) = stage.go(1_500).await?;
-        let first = leader(&begin)?;
-        stage.act(isolated(&begin, first)).await??;
-        let (_, early) = stage.go(3_500).await?;
-        stage.act(Action::Heal).await??;
-        let (end, broken) = stage.go(9_000).await?;
-        ensure!(early.is_none() && broken.is_some(), "{early:?}, {broken:?}");
-        ensure!(end.now < VirtualTime::new(9_000_000), "the servers went on");
+        let dir = tempfile::tempdir()?;
+        let program = build_lab(dir.path(), Some(NO_STEP_DOWN)).await?;
+        let mut worker = LabWorker::open(&program).await?;
+        let run = FIVE_SERVERS;
+        worker.replay(ToConductor::Watch { id: 1, run }).await?;
+        let (initial, _) = worker.seek(1_500).await?;
+        let first = leader(&initial)?;
+        worker.act(isolate(&initial, first)).await??;
+        let (_, early) = worker.seek(3_500).await?;
+        worker.act(Action::Heal).await??;
+        let (end, violated) = worker.seek(9_000).await?;
+        ensure!(
+            early.is_none() && violated.is_some(),
+            "{early:?}, {violated:?}"
+        );
+        ensure!(
+            end.now < VirtualTime::new(9_000_000),
+            "the run did not stop"
+        );
         Ok(())
     })
     .await

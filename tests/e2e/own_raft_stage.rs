@@ -9,15 +9,15 @@ use serde_json::json;
 use tests::harness::{by, root, run_parallel};
 use types::{codec, time::VirtualTime};
 
-use crate::{own_raft::says, screens::check};
+use crate::{own_raft::wait_for_text, screens::audit_page};
 
-/// Chooses the line of the lesson that has the text `a[0]`.
-const CHOOSE: &str = "const lines = [...document.querySelectorAll('[data-testid=own-line]')];
+/// Clicks the lesson's source line that contains `a[0]`.
+const CLICK_LINE: &str = "const lines = [...document.querySelectorAll('[data-testid=own-line]')];
     lines.find((line) => line.textContent.includes(a[0])).click();
     return null;";
 
 /// Sends the bytes `a[0]` to the trace worker and returns the FNV-1a hash of its response.
-const ASK_WORKER: &str = "
+const HASH_WORKER_RESPONSE: &str = "
     const worker = new Worker('worker.js', { type: 'module', name: 'trace' });
     const answered = new Promise((resolve) => { worker.onmessage = resolve; });
     worker.postMessage(null);
@@ -38,24 +38,24 @@ async fn trace_frames_match_native_frames() -> Result<()> {
             schedule: None,
         };
         let watch = ToConductor::Watch { id: 1, run };
-        let question = StageRequest::Conductor(Box::new(watch.clone()));
-        let question = codec::encode(&ToLab::Stage(0, question));
-        let answer = Player::default()
+        let request = StageRequest::Conductor(Box::new(watch.clone()));
+        let request = codec::encode(&ToLab::Stage(0, request));
+        let response = Player::default()
             .handle_message(watch)
-            .context("no answer")?;
+            .context("no response")?;
         let has_frame = |result: &ReplayResult| result.frame.is_some();
         ensure!(
-            matches!(&answer, FromConductor::Replay { result: Ok(it), .. } if has_frame(it)),
-            "{answer:?}"
+            matches!(&response, FromConductor::Replay { result: Ok(r), .. } if has_frame(r)),
+            "{response:?}"
         );
         let native = codec::encode(&vec![
-            FromLab::Conductor(Box::new(answer)),
+            FromLab::Conductor(Box::new(response)),
             FromLab::View(Box::default()),
         ]);
-        let add = |hash: u32, byte: &u8| (hash ^ u32::from(*byte)).wrapping_mul(16_777_619);
+        let fnv_step = |hash: u32, byte: &u8| (hash ^ u32::from(*byte)).wrapping_mul(16_777_619);
         let page = bench.page("&own_raft=1").await?;
-        let hash: u32 = page.task(ASK_WORKER, &[json!(question)]).await?;
-        ensure!(hash == native.iter().fold(2_166_136_261, add));
+        let hash: u32 = page.task(HASH_WORKER_RESPONSE, &[json!(request)]).await?;
+        ensure!(hash == native.iter().fold(2_166_136_261, fnv_step));
         Ok(())
     })
     .await
@@ -67,31 +67,31 @@ async fn lesson_leads_from_vote_to_buggy_line() -> Result<()> {
         let page = bench.page("&own_raft=lesson").await?;
         page.find(&by("store").with("mark", "is-broken")).await?;
         // The stage shows the request and the voter's state changes.
-        let facts = "return document.querySelector('#own-evidence').textContent";
-        let facts: String = page.script(facts, &[]).await?;
+        let evidence = "return document.querySelector('#own-evidence').textContent";
+        let evidence: String = page.script(evidence, &[]).await?;
         ensure!(
-            facts.contains("LastLogTerm") && facts.contains("votedFor"),
-            "{facts}"
+            evidence.contains("LastLogTerm") && evidence.contains("votedFor"),
+            "{evidence}"
         );
-        says(&page, "own-faults", "test_test.go").await?;
+        wait_for_text(&page, "own-faults", "test_test.go").await?;
         page.click(&by("own-why").with("topic", "vote")).await?;
-        says(
+        wait_for_text(
             &page,
             "own-answer-why",
             "although its log is more up to date",
         )
         .await?;
         page.find(&by("own-evidence")).await?.click().await?;
-        says(&page, "own-answer-why", r#""call":"RequestVote""#).await?;
+        wait_for_text(&page, "own-answer-why", r#""call":"RequestVote""#).await?;
         for (line, guess) in [
             ("rf.mu.Lock()", "missed"),
             ("rf.votedFor = args.CandidateId", "near"),
             ("isUpToDate :=", "found"),
         ] {
-            let _: serde_json::Value = page.task(CHOOSE, &[line.into()]).await?;
+            let _: serde_json::Value = page.task(CLICK_LINE, &[line.into()]).await?;
             page.find(&by("own-guess").with("guess", guess)).await?;
         }
-        check(&page, bench.kind, "the lesson").await?;
+        audit_page(&page, bench.kind, "the lesson").await?;
         page.click(&by("own-lesson-done")).await?;
         page.find(&by("own-kit")).await.map(drop)
     })

@@ -7,48 +7,48 @@ use tests::harness::{Fixture, Page, by, root, run_parallel};
 use tokio::process::Command;
 
 use crate::{
-    own_raft::{choose_file, says, stop_search},
-    screens::check,
+    own_raft::{choose_file, stop_search, wait_for_text},
+    screens::audit_page,
 };
 
-/// Both tests run on the course's own network, and one of them with delays. The test of the kit
+/// Both tests run on the course's own network, and one of them with delays. The kit's own test
 /// runs after the first two, because they pass.
-const RUNS: &str = "4";
+const SCHEDULES: &str = "4";
 
 /// Both parts share one build.
 #[tokio::test]
 async fn tinykv_stores_use_memory_files_and_accept_commands() -> Result<()> {
     run_parallel(|bench| async move {
-        let folder = tempfile::tempdir()?;
-        let program = folder.path().join("store.wasm");
+        let dir = tempfile::tempdir()?;
+        let program = dir.path().join("store.wasm");
         build_and_search(&program).await?;
-        act_by_hand(&bench, &program).await
+        check_manual_commands(&bench, &program).await
     })
     .await
 }
 
 /// Unlike the 6.824 labs, a TinyKV store reads and writes files.
 async fn build_and_search(program: &Path) -> Result<()> {
-    let page = std::env::var("E2E_DIST").context("E2E_DIST names no page")?;
-    let tools = std::env::var("E2E_TOOLS").context("E2E_TOOLS names no program")?;
+    let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
+    let tools = std::env::var("E2E_TOOLS").context("E2E_TOOLS is not set")?;
     let mut build = Command::new("go");
     build.arg("run").arg(Path::new(&page).join("raftkit.go"));
     build.arg("-o").arg(program).arg("kv");
     build.current_dir(root().join("tests/tinykv"));
-    let output = build.output().await.context("Go does not start")?;
-    let errors = String::from_utf8_lossy(&output.stderr);
-    ensure!(output.status.success(), "{errors}");
+    let output = build.output().await.context("failed to run go")?;
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    ensure!(output.status.success(), "{stderr}");
     let mut check = Command::new(tools);
     check.arg("check-raft").arg(program);
-    check.args(["--schedules", RUNS, "--runner", &page, "--jobs", "1"]);
-    let output = check.output().await.context("the tools do not start")?;
-    let said = String::from_utf8_lossy(&output.stdout);
-    ensure!(output.status.code() == Some(0), "{said}");
+    check.args(["--schedules", SCHEDULES, "--runner", &page, "--jobs", "1"]);
+    let output = check.output().await.context("failed to run check-raft")?;
+    let stdout = String::from_utf8_lossy(&output.stdout);
+    ensure!(output.status.code() == Some(0), "{stdout}");
     Ok(())
 }
 
 /// A put reaches the disk of a store, and a get finds it after the store has crashed.
-async fn act_by_hand(bench: &Fixture, program: &Path) -> Result<()> {
+async fn check_manual_commands(bench: &Fixture, program: &Path) -> Result<()> {
     let page = bench.page("&own_raft=1").await?;
     choose_file(&page, program).await?;
     stop_search(&page).await?;
@@ -59,29 +59,29 @@ async fn act_by_hand(bench: &Fixture, program: &Path) -> Result<()> {
     let store = by("store").with("store", "2");
     page.click(&store).await?;
     page.find(&by("own-disk").with("store", "2")).await?;
-    says(&page, "own-rows", "data colour").await?;
+    wait_for_text(&page, "own-rows", "data colour").await?;
     page.find(&by("own-state-field").with("field", "applied_index"))
         .await?;
     page.click(&by("do-crash")).await?;
     page.find(&store.with("life", "crashed")).await?;
     page.click(&by("own-get")).await?;
-    says(&page, "own-answer", "green").await?;
-    change_regions(&page).await?;
-    check(&page, bench.kind, "live stores").await
+    wait_for_text(&page, "own-answer", "green").await?;
+    change_peers_and_split(&page).await?;
+    audit_page(&page, bench.kind, "live stores").await
 }
 
 /// Store 4 leaves the region and joins it again, and the region splits between two keys.
-async fn change_regions(page: &Page) -> Result<()> {
+async fn change_peers_and_split(page: &Page) -> Result<()> {
     page.fill(&by("own-key"), "shape").await?;
     page.click(&by("own-put")).await?;
     let store = || by("store").with("store", "4");
     page.click(&store()).await?;
-    says(page, "own-rows", "data shape").await?;
+    wait_for_text(page, "own-rows", "data shape").await?;
     page.click(&by("do-remove-peer")).await?;
     page.find(&store().with("role", "none")).await?;
     page.click(&by("do-add-peer")).await?;
     page.find(&store().with("role", "follower")).await?;
     page.click(&by("do-split")).await?;
     page.click(&by("split-apply")).await?;
-    says(page, "ruler", "shape").await
+    wait_for_text(page, "ruler", "shape").await
 }

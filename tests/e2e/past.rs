@@ -16,22 +16,22 @@ use types::{
 };
 
 use crate::{
-    forms::pick,
-    rows::{KEY, press, select, settled},
+    forms::select_option,
+    rows::{SPLIT_KEY, press, select_store, stable_leader},
 };
 
-const END: &str = "\u{e010}";
-/// What the stage, the log and the inspector show, and the hash of the run.
-type Shown = BTreeMap<String, String>;
+const END_KEY: &str = "\u{e010}";
+/// The contents of the stage, the log and the inspector, and the run hash.
+type ViewState = BTreeMap<String, String>;
 
-async fn shown(page: &Page) -> Result<Shown> {
+async fn read_view_state(page: &Page) -> Result<ViewState> {
     let script = "const shown = {};
         for (const store of document.querySelectorAll('[data-testid=store]'))
             shown['store ' + store.dataset.store] = JSON.stringify(store.dataset);
         for (const row of document.querySelectorAll('[data-testid=log-row]'))
             shown['log ' + row.dataset.store] = row.textContent;
         const body = document.querySelector('[data-testid=inspector] .in-body');
-        // No frame has the election clock, so nothing tells whether it has caught up.
+        // Frames omit the election timer, so there is no value to compare it with.
         shown.inspector = (body?.innerText ?? '').replace(/\\d+ of \\d+ ticks/, '');
         for (const id of ['event', 'run-hash', 'in-flight'])
             shown[id] = document.querySelector(`[data-testid=${id}]`).dataset.value;
@@ -40,9 +40,9 @@ async fn shown(page: &Page) -> Result<Shown> {
 }
 
 /// Waits until the page shows the moment of this event.
-async fn at_event(page: &Page, event: &str) -> Result<()> {
-    page.data_is(&by("past"), "moving", "false").await?;
-    page.data_is(&by("event"), "value", event).await
+async fn wait_for_event(page: &Page, event: &str) -> Result<()> {
+    page.wait_for_data(&by("past"), "moving", "false").await?;
+    page.wait_for_data(&by("event"), "value", event).await
 }
 
 /// Shows the next event, in the present or in the past.
@@ -52,45 +52,49 @@ async fn step(page: &Page) -> Result<()> {
 
 /// Commits a write, pauses, and steps forward. Returns the entry's index and what was shown after
 /// each of `count` events. `disturb` runs partway through.
-async fn record(
+async fn record_moments(
     page: &Page,
     watched: StoreId,
     count: usize,
-    disturb: Option<Action>,
-) -> Result<(LogIndex, Vec<Shown>)> {
+    fault: Option<Action>,
+) -> Result<(LogIndex, Vec<ViewState>)> {
     let frame = page.pause().await?;
     let highest = frame.stores.iter().map(|store| store.commit).max();
-    let index = highest.context("there are stores")?.next();
-    let commits = Until {
+    let index = highest.context("no stores")?.next();
+    let until_committed = Until {
         region: Some(frame.region.id),
         ..UntilEvent::Index(index).anywhere()
     };
     page.submit(Command::put("key", "1"), None).await?;
-    page.run(Run::Until(commits)).await?;
-    let is_there = |frame: &Frame| {
+    page.run(Run::Until(until_committed)).await?;
+    let paused_event = |frame: &Frame| {
         let is_reached = frame.stores.iter().any(|store| store.commit >= index);
         (is_reached && !frame.pace.running).then_some(frame.event)
     };
-    let mut event = page.frame_with("the write is committed", is_there).await?;
+    let mut event = page
+        .frame_with("the write is committed", paused_event)
+        .await?;
     let mut moments = Vec::new();
-    for nth in 0..count {
-        if nth == count / 2
-            && let Some(action) = &disturb
+    for step_index in 0..count {
+        if step_index == count / 2
+            && let Some(action) = &fault
         {
             page.act(action.clone()).await?;
         }
-        if nth > 0 {
+        if step_index > 0 {
             step(page).await?;
             let is_next = |frame: &Frame| (frame.event > event).then_some(frame.event);
-            event = page.frame_with("another event", is_next).await?;
+            event = page
+                .frame_with("the next event is processed", is_next)
+                .await?;
         }
-        page.data_is(&by("event"), "value", &event.to_string())
+        page.wait_for_data(&by("event"), "value", &event.to_string())
             .await?;
         // The inspector queries the store's worker, so it lags slightly.
         let caught_up = until("the inspector has caught up", TIMEOUT, || async {
-            let (frame, shown) = (page.frame().await?, shown(page).await?);
+            let (frame, shown) = (page.frame().await?, read_view_state(page).await?);
             let store = frame.stores.iter().find(|store| store.id == watched);
-            let store = store.context("the watched store is there")?;
+            let store = store.context("the watched store is missing")?;
             let values = [
                 ("last", format!("{} t", store.last.index)),
                 ("on disk", format!("{}\n", store.durable)),
@@ -111,97 +115,104 @@ async fn record(
 }
 
 /// Waits until the page shows a moment as it was.
-async fn is_shown(page: &Page, moment: &Shown) -> Result<()> {
-    at_event(page, &moment["event"]).await?;
-    let what = format!("what was shown at event {}", moment["event"]);
+async fn wait_for_moment(page: &Page, moment: &ViewState) -> Result<()> {
+    wait_for_event(page, &moment["event"]).await?;
+    let what = format!("the view matches event {}", moment["event"]);
     let same = until(what, TIMEOUT, || async {
-        Ok((shown(page).await? == *moment).then_some(()))
+        Ok((read_view_state(page).await? == *moment).then_some(()))
     });
     if let Err(error) = same.await {
-        let found = shown(page).await?;
-        return Err(error.context(format!("{found:#?}\nbut then it was {moment:#?}")));
+        let found = read_view_state(page).await?;
+        return Err(error.context(format!("got {found:#?}\nexpected {moment:#?}")));
     }
     Ok(())
 }
 
 #[tokio::test]
 async fn replay_matches_live_moments() -> Result<()> {
-    are_shown_as_they_were(3).await
+    compare_replay_with_live(3).await
 }
 
 #[tokio::test]
-#[ignore = "further moments"]
+#[ignore = "slow: more replay positions"]
 async fn replay_matches_hundred_live_moments() -> Result<()> {
-    are_shown_as_they_were(20).await
+    compare_replay_with_live(20).await
 }
 
 /// Compares `count` moments in each of the five phases of a run.
-async fn are_shown_as_they_were(count: usize) -> Result<()> {
+async fn compare_replay_with_live(count: usize) -> Result<()> {
     run_parallel(|bench| async move {
         let page = bench.live_page("&stores=3&replicas=3&scheduler=on").await?;
         let leader = page.leader().await?.id;
         let stores = page.frame().await?.stores;
         let mut others: Vec<_> = stores.iter().map(|store| store.id).collect();
         let follower = others.iter().position(|id| *id != leader);
-        let follower = others.remove(follower.context("there are followers")?);
+        let follower = others.remove(follower.context("no follower")?);
         let third = others.iter().copied().find(|id| *id != leader);
-        let third = third.context("there is a third store")?;
+        let third = third.context("no third store")?;
         let groups = vec![vec![follower], others];
-        let mut parts = Vec::new();
-        for disturb in [
+        let mut phases = Vec::new();
+        for fault in [
             Action::Crash { store: follower },
             Action::Partition { groups },
             Action::Start { store: follower },
         ] {
-            select(&page, third).await?;
-            parts.push(record(&page, third, count, Some(disturb)).await?);
+            select_store(&page, third).await?;
+            phases.push(record_moments(&page, third, count, Some(fault)).await?);
             page.play().await?;
         }
         page.act(Action::Heal).await?;
         // The page has no key space until there is a second region.
         let request = OperatorRequest::Split {
             region: page.frame().await?.region.id,
-            key: Some(KEY.into()),
+            key: Some(SPLIT_KEY.into()),
         };
         page.act(Action::Operator { request }).await?;
         page.frame_with("there are two regions", |frame| {
             (frame.regions.len() == 2).then_some(())
         })
         .await?;
-        select(&page, third).await?;
-        parts.push(record(&page, third, count, None).await?);
+        select_store(&page, third).await?;
+        phases.push(record_moments(&page, third, count, None).await?);
         // The last moments before a reload may be lost.
         page.play().await?;
         let now = page.frame().await?.now;
-        page.frame_with("they are saved", |frame| {
+        page.frame_with("the moments are saved", |frame| {
             (frame.now.since(now) > 2_000_000).then_some(())
         })
         .await?;
         page.open().await?;
-        settled(&page).await?;
-        select(&page, third).await?;
-        parts.push(record(&page, third, count, Some(Action::Crash { store: leader })).await?);
-        let present = page.frame().await?.event.to_string();
-        for (index, moments) in parts.iter().rev() {
-            page.click(&by("until-menu")).await?;
-            pick(&page, &by("until-event"), "until-event-index").await?;
-            page.fill(&by("until-number"), &index.to_string()).await?;
-            page.click(&by("until-last")).await?;
-            is_shown(&page, &moments[0]).await?;
-            for moment in &moments[1..] {
-                step(&page).await?;
-                is_shown(&page, moment).await?;
-            }
-        }
-        // Stepping back visits the same moments.
-        for moment in parts[0].1.iter().rev().skip(1) {
-            press(&page, ",").await?;
-            is_shown(&page, moment).await?;
-        }
-        press(&page, END).await?;
-        page.data_is(&by("event"), "value", &present).await
+        stable_leader(&page).await?;
+        select_store(&page, third).await?;
+        phases.push(
+            record_moments(&page, third, count, Some(Action::Crash { store: leader })).await?,
+        );
+        revisit_moments(&page, &phases).await
     })
     .await
+}
+
+/// Rewinds to each recorded moment and compares the view, then returns to the present.
+async fn revisit_moments(page: &Page, phases: &[(LogIndex, Vec<ViewState>)]) -> Result<()> {
+    let present = page.frame().await?.event.to_string();
+    for (index, moments) in phases.iter().rev() {
+        page.click(&by("until-menu")).await?;
+        select_option(page, &by("until-event"), "until-event-index").await?;
+        page.fill(&by("until-number"), &index.to_string()).await?;
+        page.click(&by("until-last")).await?;
+        wait_for_moment(page, &moments[0]).await?;
+        for moment in &moments[1..] {
+            step(page).await?;
+            wait_for_moment(page, moment).await?;
+        }
+    }
+    // Stepping back visits the same moments.
+    for moment in phases[0].1.iter().rev().skip(1) {
+        press(page, ",").await?;
+        wait_for_moment(page, moment).await?;
+    }
+    press(page, END_KEY).await?;
+    page.wait_for_data(&by("event"), "value", &present).await
 }
 
 #[tokio::test]
@@ -209,20 +220,20 @@ async fn timeline_click_shows_former_leader() -> Result<()> {
     run_parallel(|bench| async move {
         let page = bench.page("&stores=5").await?;
         let first = page.leader().await?;
-        let led = page.frame().await?.now;
-        page.frame_with("it has led for a while", |frame| {
-            (frame.now.since(led) > 2_000_000).then_some(())
+        let elected_at = page.frame().await?.now;
+        page.frame_with("the first leader has led for 2 s", |frame| {
+            (frame.now.since(elected_at) > 2_000_000).then_some(())
         })
         .await?;
         page.crash(first.id).await?;
         page.leader().await?;
         let now = page.frame().await?.now;
-        page.frame_with("the next one has led for a while", |frame| {
+        page.frame_with("the second leader has led for 1 s", |frame| {
             (frame.now.since(now) > 1_000_000).then_some(())
         })
         .await?;
         // 100 pixels are one second.
-        let back = page.frame().await?.now.since(led) / 10_000;
+        let back = page.frame().await?.now.since(elected_at) / 10_000;
         let click = "const lanes = document.getElementById('lanes');
             const area = lanes.getBoundingClientRect();
             const clientX = area.right - arguments[0];
@@ -233,10 +244,10 @@ async fn timeline_click_shows_former_leader() -> Result<()> {
         let _: bool = page
             .script(click, &[(back.saturating_sub(50)).into()])
             .await?;
-        page.data_is(&by("past"), "moving", "false").await?;
+        page.wait_for_data(&by("past"), "moving", "false").await?;
         let leader = by("store").with("store", &first.id.get().to_string());
-        page.data_is(&leader, "role", "leader").await?;
-        page.data_is(&leader, "life", "up").await?;
+        page.wait_for_data(&leader, "role", "leader").await?;
+        page.wait_for_data(&leader, "life", "up").await?;
         // The past cannot be changed.
         press(&page, "k").await?;
         ensure!(
@@ -244,12 +255,14 @@ async fn timeline_click_shows_former_leader() -> Result<()> {
                 .await
                 .is_ok()
         );
-        page.data_is(&leader, "life", "up").await?;
+        page.wait_for_data(&leader, "life", "up").await?;
         press(&page, " ").await?;
-        page.data_is(&leader, "life", "crashed").await?;
+        page.wait_for_data(&leader, "life", "crashed").await?;
         let now = page.frame().await?.now;
-        page.frame_with("time passes again", |frame| (frame.now > now).then_some(()))
-            .await
+        page.frame_with("time advances again", |frame| {
+            (frame.now > now).then_some(())
+        })
+        .await
     })
     .await
 }
@@ -262,25 +275,28 @@ async fn why_explains_leadership_and_shows_each_reason() -> Result<()> {
         page.crash(first).await?;
         page.wait_for_state(first, &ProcessStatus::Crashed).await?;
         let second = page.leader().await?.id;
-        select(&page, second).await?;
+        select_store(&page, second).await?;
         page.click(&by("why-ask")).await?;
-        let told = page.text(&by("why-reasons")).await?;
-        let (begin, end) = (
+        let reasons = page.text(&by("why-reasons")).await?;
+        let (prefix, end) = (
             format!("You crashed {first}"),
             format!("{second} became leader of term"),
         );
-        ensure!(told.starts_with(&begin) && told.contains(&end), "{told}");
+        ensure!(
+            reasons.starts_with(&prefix) && reasons.contains(&end),
+            "{reasons}"
+        );
         let _: bool = page
             .script(
                 "document.querySelector('.why-at').click(); return true;",
                 &[],
             )
             .await?;
-        page.data_is(&by("past"), "moving", "false").await?;
+        page.wait_for_data(&by("past"), "moving", "false").await?;
         let crashed = by("store").with("store", &first.get().to_string());
-        page.data_is(&crashed, "life", "crashed").await?;
+        page.wait_for_data(&crashed, "life", "crashed").await?;
         let follower = by("store").with("store", &second.get().to_string());
-        page.data_is(&follower, "role", "follower").await
+        page.wait_for_data(&follower, "role", "follower").await
     })
     .await
 }
@@ -300,41 +316,45 @@ async fn opening_recording_preserves_own_cluster() -> Result<()> {
         let recording = teacher.recording().await?;
         let student = bench.page("&stores=3").await?;
         student.leader().await?;
-        let choose = "const field = document.querySelector('[data-testid=own-log-file]');
+        let choose_file = "const field = document.querySelector('[data-testid=own-log-file]');
             const files = new DataTransfer();
             files.items.add(new File([new Uint8Array(a[0])], 'run.raftrec'));
             field.files = files.files;
             field.dispatchEvent(new Event('change', { bubbles: true }));
             return true;";
         // A corrupt file produces an error message, and the cluster keeps running.
-        for damaged in [true, false] {
+        for corrupt in [true, false] {
             let mut bytes = recording.clone();
-            if damaged {
+            if corrupt {
                 let middle = bytes.len() / 2;
                 bytes[middle] ^= 1;
             }
             student.click(&by("cluster-menu")).await?;
             student.click(&by("own-log-open")).await?;
             student.find(&by("own-log-file")).await?;
-            let _: bool = student.task(choose, &[bytes.into()]).await?;
-            if damaged {
+            let _: bool = student.task(choose_file, &[bytes.into()]).await?;
+            if corrupt {
                 student.find(&by("notice")).await?;
-                ensure!(!student.shows(&by("past")).await?);
+                ensure!(!student.is_visible(&by("past")).await?);
             }
         }
-        student.data_is(&by("past"), "moving", "false").await?;
         student
-            .data_is(&by("event"), "value", &end.event.to_string())
+            .wait_for_data(&by("past"), "moving", "false")
+            .await?;
+        student
+            .wait_for_data(&by("event"), "value", &end.event.to_string())
             .await?;
         let hash = format!("{:016x}", end.run);
-        student.data_is(&by("run-hash"), "value", &hash).await?;
+        student
+            .wait_for_data(&by("run-hash"), "value", &hash)
+            .await?;
         let crashed = by("store").with("store", &first.get().to_string());
-        student.data_is(&crashed, "life", "crashed").await?;
+        student.wait_for_data(&crashed, "life", "crashed").await?;
         student.click(&by("past-live")).await?;
         student
-            .data_is(&by("store").with("store", "1"), "life", "up")
+            .wait_for_data(&by("store").with("store", "1"), "life", "up")
             .await?;
-        ensure!(!student.shows(&by("store").with("store", "5")).await?);
+        ensure!(!student.is_visible(&by("store").with("store", "5")).await?);
         student.put("key", "1").await
     })
     .await
@@ -354,7 +374,7 @@ async fn share_link_opens_same_moment() -> Result<()> {
         let moment = teacher.hashes().await?;
         teacher.click(&by("share-open")).await?;
         let read = "return document.querySelector('[data-testid=share-link]')?.value ?? null";
-        let link = until("a link", TIMEOUT, || async {
+        let link = until("the share link is shown", TIMEOUT, || async {
             teacher.script::<Option<String>>(read, &[]).await
         })
         .await?;
@@ -362,19 +382,23 @@ async fn share_link_opens_same_moment() -> Result<()> {
         let html = "return document.querySelector('[data-testid=share-html]')?.value ?? ''";
         let html: String = teacher.script(html, &[]).await?;
         ensure!(html.contains(&format!("link=\"{link}\"")), "{html}");
-        let (_, run) = link.split_once('#').context("a link to a run")?;
+        let (_, run) = link.split_once('#').context("the link has no fragment")?;
         let student = bench.page(&format!("&stores=3#{run}")).await?;
-        student.data_is(&by("past"), "moving", "false").await?;
         student
-            .data_is(&by("event"), "value", &moment.event.to_string())
+            .wait_for_data(&by("past"), "moving", "false")
+            .await?;
+        student
+            .wait_for_data(&by("event"), "value", &moment.event.to_string())
             .await?;
         let hash = format!("{:016x}", moment.run);
-        student.data_is(&by("run-hash"), "value", &hash).await?;
+        student
+            .wait_for_data(&by("run-hash"), "value", &hash)
+            .await?;
         // The run continues from there as a new cluster.
         student.click(&by("past-branch")).await?;
-        student.opened().await?;
+        student.wait_until_open().await?;
         let frame = student
-            .frame_with("it goes on", |frame| {
+            .frame_with("the run continues", |frame| {
                 (frame.now > moment.now).then(|| frame.clone())
             })
             .await?;
@@ -394,13 +418,13 @@ async fn scene_opens_at_key_moment_and_continues() -> Result<()> {
         page.find(&by("scene")).await?;
         for (store, role) in [("1", "leader"), ("2", "follower")] {
             let store = by("store").with("store", store);
-            page.data_is(&store, "role", role).await?;
-            page.data_is(&store, "term", "8").await?;
-            page.data_is(&store, "commit", "6").await?;
+            page.wait_for_data(&store, "role", role).await?;
+            page.wait_for_data(&store, "term", "8").await?;
+            page.wait_for_data(&store, "commit", "6").await?;
         }
         page.click(&by("transport-play")).await?;
         let last = by("store").with("store", "5");
-        page.data_is(&last, "term", "9").await?;
+        page.wait_for_data(&last, "term", "9").await?;
         page.click(&by("past-live")).await?;
         page.put("key", "1").await
     })
@@ -416,7 +440,8 @@ async fn run_until_event_kind_works_in_both_directions() -> Result<()> {
         page.crash(first.id).await?;
         page.click(&by("until-menu")).await?;
         page.click(&by("menu-until-leader")).await?;
-        page.data_is(&by("live-pill"), "state", "paused").await?;
+        page.wait_for_data(&by("live-pill"), "state", "paused")
+            .await?;
         let elected = page.frame().await?;
         let mut leaders = elected
             .stores
@@ -424,13 +449,13 @@ async fn run_until_event_kind_works_in_both_directions() -> Result<()> {
             .filter(|store| store.role == Role::Leader);
         ensure!(
             leaders.any(|store| store.id != first.id),
-            "it paused without a new leader"
+            "the run paused without a new leader"
         );
         page.play().await?;
         page.put("key", "1").await?;
         page.click(&by("until-menu")).await?;
         page.click(&by("menu-back-to-leader")).await?;
-        at_event(&page, &elected.event.to_string()).await
+        wait_for_event(&page, &elected.event.to_string()).await
     })
     .await
 }
@@ -443,16 +468,17 @@ async fn run_pauses_at_message_and_rewinds_to_vote() -> Result<()> {
         page.pause().await?;
         page.crash(first).await?;
         page.click(&by("until-menu")).await?;
-        pick(&page, &by("until-message"), "request-vote").await?;
+        select_option(&page, &by("until-message"), "request-vote").await?;
         page.click(&by("until-next")).await?;
-        page.data_is(&by("live-pill"), "state", "paused").await?;
+        page.wait_for_data(&by("live-pill"), "state", "paused")
+            .await?;
         let frame = page.frame().await?;
-        let living = frame.stores.iter().filter(|store| store.id != first);
+        let survivors = frame.stores.iter().filter(|store| store.id != first);
         let (candidates, voters): (Vec<_>, Vec<_>) =
-            living.partition(|store| store.role == Role::Candidate);
+            survivors.partition(|store| store.role == Role::Candidate);
         ensure!(
             candidates.len() == 1 && voters[0].term == candidates[0].term,
-            "no request for a vote has just arrived: {candidates:?} {voters:?}"
+            "not paused at a RequestVote: {candidates:?} {voters:?}"
         );
         page.play().await?;
         let second = page.leader().await?.id;
@@ -461,14 +487,14 @@ async fn run_pauses_at_message_and_rewinds_to_vote() -> Result<()> {
         let voter = others
             .iter()
             .find(|store| ![first, second].contains(&store.id));
-        let voter = voter.context("there is a third store")?.id;
+        let voter = voter.context("no third store")?.id;
         page.click(&by("until-menu")).await?;
-        pick(&page, &by("until-store"), &voter.get().to_string()).await?;
-        pick(&page, &by("until-event"), "until-event-vote").await?;
+        select_option(&page, &by("until-store"), &voter.get().to_string()).await?;
+        select_option(&page, &by("until-event"), "until-event-vote").await?;
         page.click(&by("until-last")).await?;
-        page.data_is(&by("past"), "moving", "false").await?;
+        page.wait_for_data(&by("past"), "moving", "false").await?;
         let second = by("store").with("store", &second.get().to_string());
-        page.data_is(&second, "role", "candidate").await
+        page.wait_for_data(&second, "role", "candidate").await
     })
     .await
 }

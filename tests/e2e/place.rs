@@ -5,21 +5,21 @@ use serde_json::Value;
 use tests::harness::{Options, Page, TIMEOUT, by, run_parallel, until};
 use types::{action::Action, id::StoreId, store::AdminCommand, store::AdminRequest};
 
-use crate::{lessons::prepared, rows::press};
+use crate::{lessons::wait_for_lesson_step, rows::press};
 
 async fn reload(page: &Page) -> Result<()> {
     page.session.driver.refresh().await?;
-    page.opened().await
+    page.wait_until_open().await
 }
 
 /// The data attributes of all stores on the stage.
-async fn stores(page: &Page) -> Result<Vec<Value>> {
+async fn store_attributes(page: &Page) -> Result<Vec<Value>> {
     page.data(&by("store")).await
 }
 
-async fn shows_stores(page: &Page, wanted: &[Value]) -> Result<()> {
-    until("the stage is as before", TIMEOUT, || async {
-        Ok((stores(page).await? == wanted).then_some(()))
+async fn wait_for_stores(page: &Page, expected: &[Value]) -> Result<()> {
+    until("the stores are restored", TIMEOUT, || async {
+        Ok((store_attributes(page).await? == expected).then_some(()))
     })
     .await
 }
@@ -33,10 +33,10 @@ async fn paused_joint_phase_survives_reloads() -> Result<()> {
         page.find(&by("joint")).await?;
         page.pause().await?;
         page.click(&by("tab-log")).await?;
-        let before = stores(&page).await?;
+        let before = store_attributes(&page).await?;
         for _ in 0..2 {
             reload(&page).await?;
-            shows_stores(&page, &before).await?;
+            wait_for_stores(&page, &before).await?;
             page.find(&by("joint")).await?;
             page.find(&by("log-list")).await?;
             ensure!(!page.frame().await?.pace.running);
@@ -52,11 +52,11 @@ async fn paused_joint_phase_survives_reloads() -> Result<()> {
 async fn lesson_step_and_scene_moment_survive_a_reload() -> Result<()> {
     run_parallel(|bench| async move {
         let page = bench.page("&lesson=three-of-five").await?;
-        prepared(&page, 0).await?;
+        wait_for_lesson_step(&page, 0).await?;
         page.click(&by("lesson-do")).await?;
-        prepared(&page, 1).await?;
+        wait_for_lesson_step(&page, 1).await?;
         reload(&page).await?;
-        prepared(&page, 1).await?;
+        wait_for_lesson_step(&page, 1).await?;
 
         let page = Page::new(page.session.clone(), &bench.page_url("&disks=simulated"));
         page.open().await?;
@@ -64,11 +64,11 @@ async fn lesson_step_and_scene_moment_survive_a_reload() -> Result<()> {
         page.click(&by("scene-figure-8")).await?;
         page.find(&by("scene")).await?;
         page.click(&by("past-back")).await?;
-        page.data_is(&by("past"), "moving", "false").await?;
+        page.wait_for_data(&by("past"), "moving", "false").await?;
         let before: Vec<Value> = page.data(&by("past")).await?;
         reload(&page).await?;
         let now = before[0]["now"].as_str().unwrap_or_default();
-        page.data_is(&by("past"), "now", now).await
+        page.wait_for_data(&by("past"), "now", now).await
     })
     .await
 }
@@ -79,29 +79,29 @@ async fn exercise_survives_a_reload_in_its_own_tab_only() -> Result<()> {
         let url = "/?cluster=exercise&disks=simulated&hooks=1&scenario=examples/week5.toml";
         let session = bench.browser(&Options::default()).await?;
         let page = Page::new(session, &bench.server.url(url));
-        let begun = || {
-            page.frame_with("the exercise begins", |frame| {
+        let wait_for_start = || {
+            page.frame_with("the exercise starts", |frame| {
                 (frame.pace.running && frame.cut.is_empty()).then_some(())
             })
         };
         page.open().await?;
-        begun().await?;
+        wait_for_start().await?;
         let [s1, s2, s3, s4, store] = [1, 2, 3, 4, 5].map(StoreId::new);
-        page.cut(&[vec![s1, s2], vec![s3, s4, store]]).await?;
+        page.partition(&[vec![s1, s2], vec![s3, s4, store]]).await?;
         let (region, command) = (page.frame().await?.region.id, AdminCommand::Campaign);
         let request = AdminRequest { region, command };
         page.act(Action::Admin { store, request }).await?;
-        page.data_is(&by("goal"), "reached", "true").await?;
+        page.wait_for_data(&by("goal"), "reached", "true").await?;
         let paused = page.pause().await?;
-        // The replay worker answers in order, so this waits until the page has saved the run.
+        // The replay worker responds in order, so this waits until the page has saved the run.
         for _ in 0..2 {
             page.replay(protocol::ReplayJob::Share { is_live: true })
                 .await??;
         }
-        let before = stores(&page).await?;
+        let before = store_attributes(&page).await?;
         reload(&page).await?;
         page.find(&by("hand-in")).await?;
-        shows_stores(&page, &before).await?;
+        wait_for_stores(&page, &before).await?;
         let after = page.frame().await?;
         ensure!((after.run_hash, after.now) == (paused.run_hash, paused.now));
         ensure!(!after.pace.running);
@@ -110,14 +110,14 @@ async fn exercise_survives_a_reload_in_its_own_tab_only() -> Result<()> {
         let first = driver.window().await?;
         driver.switch_to_window(driver.new_tab().await?).await?;
         page.open().await?;
-        begun().await?;
+        wait_for_start().await?;
         driver.close_window().await?;
         driver.switch_to_window(first).await?;
 
         page.click(&by("do-reset")).await?;
         ensure!(!page.text(&by("dialog")).await?.contains("exercise"));
         page.click(&by("confirm-yes")).await?;
-        begun().await
+        wait_for_start().await
     })
     .await
 }

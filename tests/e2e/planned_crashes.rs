@@ -4,13 +4,13 @@ use anyhow::{Context, Result, ensure};
 use tests::harness::{TIMEOUT, by, run_parallel, until};
 use types::{frame::ProcessStatus, id::StoreId};
 
-use crate::rows::{On, at, choose, field, follower, rows_of};
+use crate::rows::{TestEnv, click_store_menu, field, find_follower, read_rows, store_selector};
 
 /// The term and the vote on the disk of a store.
-async fn hard_state(on: On<'_>, store: StoreId) -> Result<[Option<String>; 2]> {
-    let rows = rows_of(on, store).await?;
+async fn hard_state(env: TestEnv<'_>, store: StoreId) -> Result<[Option<String>; 2]> {
+    let rows = read_rows(env, store).await?;
     let row = rows.iter().find(|row| row.table == "raft_local_state");
-    let row = row.context("the disk has no state of Raft")?;
+    let row = row.context("no Raft state on disk")?;
     Ok(["hard_state.term", "hard_state.vote"].map(|name| field(row, name).map(str::to_owned)))
 }
 
@@ -18,29 +18,29 @@ async fn hard_state(on: On<'_>, store: StoreId) -> Result<[Option<String>; 2]> {
 async fn crash_before_vote_persists_no_vote() -> Result<()> {
     run_parallel(|bench| async move {
         let page = bench.live_page("&stores=5&replicas=5").await?;
-        let on = (&*bench, &page);
+        let env = (&*bench, &page);
         page.put("key", "1").await?;
         page.wait_for_convergence().await?;
-        let (leader, voter) = (page.leader().await?, follower(&page).await?);
-        let before = hard_state(on, voter).await?;
+        let (leader, voter) = (page.leader().await?, find_follower(&page).await?);
+        let before = hard_state(env, voter).await?;
         ensure!(
             before[0] == Some(leader.term.get().to_string()),
             "{before:?}"
         );
-        choose(&page, voter, "menu-crash-before-vote").await?;
-        until("the store says that it waits", TIMEOUT, || async {
-            let text = page.text(&at(voter)).await?;
+        click_store_menu(&page, voter, "menu-crash-before-vote").await?;
+        until("the store shows the scheduled crash", TIMEOUT, || async {
+            let text = page.text(&store_selector(voter)).await?;
             Ok(text.contains("crashes on vote").then_some(()))
         })
         .await?;
-        choose(&page, voter, "menu-campaign").await?;
+        click_store_menu(&page, voter, "menu-campaign").await?;
         page.wait_for_state(voter, &ProcessStatus::Crashed).await?;
         page.find(&by("notice").with("notice", "Crashed")).await?;
         page.click(&by("dock-events")).await?;
         page.find(&by("fact").with("fact", "crashed")).await?;
-        let after = hard_state(on, voter).await?;
+        let after = hard_state(env, voter).await?;
         ensure!(after == before, "{before:?} became {after:?}");
-        choose(&page, voter, "menu-start").await?;
+        click_store_menu(&page, voter, "menu-start").await?;
         page.wait_for_state(voter, &ProcessStatus::Up).await?;
         page.put("key", "2").await
     })

@@ -11,8 +11,8 @@ use cluster::{ExternalInput, Recording};
 use protocol::{Hashes, Run};
 use raftstore::audit;
 use tests::harness::{
-    ONE_REGION, Options, Page, SIMULATED, TIMEOUT, by, run_exclusive, run_parallel, say, target,
-    until,
+    ONE_REGION, Options, Page, SIMULATED, TIMEOUT, by, log_line, run_exclusive, run_parallel,
+    target, until,
 };
 use types::action::Action;
 use types::frame::{ProcessStatus, StoreFrame};
@@ -23,14 +23,14 @@ use types::time::VirtualTime;
 
 use crate::rows::press;
 
-/// How long a seed runs in workers, and how fast.
-const SEED_RUNS: VirtualTime = VirtualTime::new(8_000_000);
-const SEED_SPEED: u32 = 4_000;
+/// Virtual time for which each seed runs in workers.
+const RUN_DURATION: VirtualTime = VirtualTime::new(8_000_000);
+const SPEED_PERMILLE: u32 = 4_000;
 /// Maximum attempts per seed. A run is retried if a store responded late.
-const TRIES: u32 = 6;
+const MAX_ATTEMPTS: u32 = 6;
 
-/// The hashes that the page shows, in the form of a replay.
-fn as_end(hashes: &Hashes) -> SegmentEnd {
+/// Converts the page's hashes for comparison with the result of a replay.
+fn to_segment_end(hashes: &Hashes) -> SegmentEnd {
     let stores = hashes.stores.iter().map(|hash| StoreEnd {
         store: hash.store,
         incarnation: hash.incarnation,
@@ -46,57 +46,57 @@ fn as_end(hashes: &Hashes) -> SegmentEnd {
 }
 
 /// Waits for a download to complete.
-pub(crate) async fn downloaded(folder: &Path) -> Result<PathBuf> {
+pub(crate) async fn wait_for_download(dir: &Path) -> Result<PathBuf> {
     until("the download is complete", TIMEOUT, || async {
         let mut files = Vec::new();
-        for entry in std::fs::read_dir(folder)? {
+        for entry in std::fs::read_dir(dir)? {
             files.push(entry?.path());
         }
-        let partial = |file: &PathBuf| {
-            let ending = file.extension().and_then(|ending| ending.to_str());
-            // Chromium begins with a hidden file, such as `.org.chromium.Chromium.a1B2c3`.
+        let is_partial = |file: &PathBuf| {
+            let extension = file.extension().and_then(|extension| extension.to_str());
+            // Chromium first writes to a hidden file, such as `.org.chromium.Chromium.a1B2c3`.
             let name = file.file_name().unwrap_or_default().to_string_lossy();
-            name.starts_with('.') || matches!(ending, Some("crdownload" | "part" | "tmp"))
+            name.starts_with('.') || matches!(extension, Some("crdownload" | "part" | "tmp"))
         };
         // The browser can rename a file between two polls.
-        let has_bytes = |file: &PathBuf| file.metadata().is_ok_and(|about| about.len() > 0);
-        let whole = files.len() == 1 && !partial(&files[0]) && has_bytes(&files[0]);
-        Ok(whole.then(|| files.swap_remove(0)))
+        let has_bytes = |file: &PathBuf| file.metadata().is_ok_and(|metadata| metadata.len() > 0);
+        let is_complete = files.len() == 1 && !is_partial(&files[0]) && has_bytes(&files[0]);
+        Ok(is_complete.then(|| files.swap_remove(0)))
     })
     .await
 }
 
 /// Clicks an entry in the cluster's menu, and returns the downloaded file.
-async fn download(page: &Page, entry: &str, folder: &Path, keep: &Path) -> Result<Vec<u8>> {
+async fn download(page: &Page, entry: &str, dir: &Path, save_path: &Path) -> Result<Vec<u8>> {
     page.click(&by("cluster-menu")).await?;
     page.click(&by(entry)).await?;
-    let file = downloaded(folder).await?;
+    let file = wait_for_download(dir).await?;
     let bytes = std::fs::read(&file)?;
-    std::fs::write(keep, &bytes)?;
+    std::fs::write(save_path, &bytes)?;
     std::fs::remove_file(file)?;
     Ok(bytes)
 }
 
 /// Checks a file with `crates/dev/cli`, if `cargo xtask` runs this suite.
-fn check_with_cli(judge: &str, file: &Path) -> Result<()> {
+fn check_with_cli(subcommand: &str, file: &Path) -> Result<()> {
     let Some(tools) = std::env::var_os("E2E_TOOLS") else {
         return Ok(());
     };
     let output = std::process::Command::new(tools)
-        .arg(judge)
+        .arg(subcommand)
         .arg(file)
         .output()?;
-    let words = String::from_utf8_lossy(&output.stderr);
+    let stderr = String::from_utf8_lossy(&output.stderr);
     ensure!(
         output.status.success(),
-        "tools {judge} {}: {words}",
+        "tools {subcommand} {}: {stderr}",
         file.display()
     );
     Ok(())
 }
 
-/// Crashes a store, makes a partition, writes, and reloads the page.
-async fn story(page: &Page) -> Result<()> {
+/// Crashes a store, partitions the network, writes, and reloads the page.
+async fn run_fault_sequence(page: &Page) -> Result<()> {
     let first = page.leader().await?.id;
     page.put("one", "1").await?;
     page.crash(first).await?;
@@ -112,16 +112,21 @@ async fn story(page: &Page) -> Result<()> {
         .copied()
         .filter(|store| *store != leader)
         .collect();
-    page.cut(&[vec![leader], others]).await?;
+    page.partition(&[vec![leader], others]).await?;
     let new = page
-        .frame_with("the others elect", |frame| {
-            let leads = |store: &&StoreFrame| store.role == Role::Leader && store.id != leader;
-            frame.stores.iter().find(leads).map(|store| store.id)
+        .frame_with("the others elect a leader", |frame| {
+            let is_new_leader =
+                |store: &&StoreFrame| store.role == Role::Leader && store.id != leader;
+            frame
+                .stores
+                .iter()
+                .find(is_new_leader)
+                .map(|store| store.id)
         })
         .await?;
     page.put_via("three", "3", new).await?;
     page.session.driver.refresh().await?;
-    page.opened().await?;
+    page.wait_until_open().await?;
     page.leader().await?;
     page.put("four", "4").await?;
     page.act(Action::Heal).await?;
@@ -134,25 +139,25 @@ async fn story(page: &Page) -> Result<()> {
 #[tokio::test]
 async fn recording_replays_natively_to_same_hashes() -> Result<()> {
     run_exclusive(|bench| async move {
-        let folder = tempfile::tempdir()?;
-        let downloads = Some(folder.path().to_owned());
+        let dir = tempfile::tempdir()?;
+        let downloads = Some(dir.path().to_owned());
         let options = Options {
             downloads,
             ..Options::default()
         };
         let page = Page::new(bench.browser(&options).await?, &bench.page_url(""));
         page.open().await?;
-        story(&page).await?;
+        run_fault_sequence(&page).await?;
         page.pause().await?;
         page.run(Run::Step).await?;
         page.run(Run::Step).await?;
         let shown = page.hashes().await?;
 
-        let kept = target("e2e")?.join(format!("{}.recording", bench.file_stem()));
-        let bytes = download(&page, "menu-recording", folder.path(), &kept).await?;
+        let path = target("e2e")?.join(format!("{}.recording", bench.file_stem()));
+        let bytes = download(&page, "menu-recording", dir.path(), &path).await?;
         ensure!(
             page.hashes().await? == shown,
-            "the download moved something"
+            "the download changed the cluster state"
         );
         let recording = Recording::decode(&bytes)?;
         ensure!(
@@ -160,27 +165,27 @@ async fn recording_replays_natively_to_same_hashes() -> Result<()> {
             "{} segments",
             recording.segments.len()
         );
-        let replayed = replay(&recording).with_context(|| kept.display().to_string())?;
+        let replayed = replay(&recording).with_context(|| path.display().to_string())?;
         let end = replayed.segments.last().context("no segment")?;
         ensure!(
-            *end == as_end(&shown),
+            *end == to_segment_end(&shown),
             "replayed {end:#?}, shown {shown:#?}"
         );
         ensure!(end.stores.len() == 5, "not all stores are up: {end:?}");
-        check_with_cli("replay", &kept)?;
+        check_with_cli("replay", &path)?;
 
-        let kept = target("e2e")?.join(format!("{}.disks", bench.file_stem()));
-        let bytes = download(&page, "menu-disks", folder.path(), &kept).await?;
+        let path = target("e2e")?.join(format!("{}.disks", bench.file_stem()));
+        let bytes = download(&page, "menu-disks", dir.path(), &path).await?;
         let disks = types::export::decode(&bytes)?;
         let report = audit::check(&disks);
         ensure!(report.stores.len() == 5, "{} disks", report.stores.len());
         ensure!(
             report.is_clean(),
             "{}: {:#?}",
-            kept.display(),
+            path.display(),
             report.findings
         );
-        check_with_cli("check-disk", &kept)
+        check_with_cli("check-disk", &path)
     })
     .await
 }
@@ -188,9 +193,9 @@ async fn recording_replays_natively_to_same_hashes() -> Result<()> {
 /// Runs a seed in workers for a fixed time, then pauses. Returns `None` if a store responded late.
 async fn run_live(page: &Page) -> Result<Option<Hashes>> {
     page.open().await?;
-    page.run(Run::Speed(SEED_SPEED)).await?;
-    page.frame_with("the seed's time is over", |frame| {
-        (frame.now >= SEED_RUNS).then_some(())
+    page.run(Run::Speed(SPEED_PERMILLE)).await?;
+    page.frame_with("the run duration has elapsed", |frame| {
+        (frame.now >= RUN_DURATION).then_some(())
     })
     .await?;
     page.pause().await?;
@@ -204,7 +209,9 @@ async fn run_live(page: &Page) -> Result<Option<Hashes>> {
         .iter()
         .find(|recorded| !matches!(recorded.input, ExternalInput::Loaded { .. }));
     if let Some(late) = late {
-        say(&format!("chance struck: {late:?}"));
+        log_line(&format!(
+            "retrying after a nondeterministic input: {late:?}"
+        ));
         return Ok(None);
     }
     Ok(Some(hashes))
@@ -212,18 +219,18 @@ async fn run_live(page: &Page) -> Result<Option<Hashes>> {
 
 #[tokio::test]
 async fn seed_matches_between_workers_and_native() -> Result<()> {
-    live_as_natively(40..41).await
+    compare_live_with_native(40..41).await
 }
 
 #[tokio::test]
-#[ignore = "further seeds"]
+#[ignore = "slow: more seeds"]
 async fn more_seeds_match_between_workers_and_native() -> Result<()> {
-    live_as_natively(41..45).await
+    compare_live_with_native(41..45).await
 }
 
-async fn live_as_natively(seeds: Range<u64>) -> Result<()> {
+async fn compare_live_with_native(seeds: Range<u64>) -> Result<()> {
     run_exclusive(|bench| async move {
-        let weather = [
+        let network_faults = [
             ("loss_permille", 60),
             ("duplicate_permille", 60),
             ("reorder_permille", 90),
@@ -235,12 +242,12 @@ async fn live_as_natively(seeds: Range<u64>) -> Result<()> {
                 ..Settings::default()
             };
             let mut query = format!("&seed={seed}");
-            for (name, value) in weather {
+            for (name, value) in network_faults {
                 settings.set(name, &value.to_string())?;
                 query.push_str(&format!("&{name}={value}"));
             }
             let mut live = None;
-            for attempt in 0..TRIES {
+            for attempt in 0..MAX_ATTEMPTS {
                 let cluster = bench.cluster(&format!("x{seed}-{attempt}"));
                 let url = bench
                     .server
@@ -250,17 +257,18 @@ async fn live_as_natively(seeds: Range<u64>) -> Result<()> {
                     break;
                 }
             }
-            let live = live.with_context(|| format!("seed {seed}: late in {TRIES} runs"))?;
+            let live =
+                live.with_context(|| format!("seed {seed}: all {MAX_ATTEMPTS} runs were late"))?;
             let mut config = SimulationConfig::without_faults(seed);
             config.cluster.settings = settings;
             let mut native = Simulation::<Server>::new(config);
             native.run_until(live.now);
-            let (native, live) = (native.end(), as_end(&live));
+            let (native, live) = (native.end(), to_segment_end(&live));
             ensure!(
                 native == live,
                 "seed {seed}: natively {native:#?}, in workers {live:#?}"
             );
-            say(&format!(
+            log_line(&format!(
                 "seed {seed}: event {}, run hash {:016x}",
                 live.event, live.run
             ));
@@ -291,9 +299,9 @@ async fn recording_exports_while_cluster_runs() -> Result<()> {
 #[tokio::test]
 async fn cluster_and_timeline_export_in_both_image_formats() -> Result<()> {
     run_parallel(|bench| async move {
-        let folder = tempfile::tempdir()?;
+        let dir = tempfile::tempdir()?;
         let options = Options {
-            downloads: Some(folder.path().to_owned()),
+            downloads: Some(dir.path().to_owned()),
             ..Options::default()
         };
         let page = Page::new(bench.browser(&options).await?, &bench.page_url(SIMULATED));
@@ -303,19 +311,19 @@ async fn cluster_and_timeline_export_in_both_image_formats() -> Result<()> {
             for format in ["svg", "png"] {
                 page.click(&by("share-open")).await?;
                 page.click(&by(&format!("picture-{part}-{format}"))).await?;
-                let file = downloaded(folder.path()).await?;
+                let file = wait_for_download(dir.path()).await?;
                 let bytes = std::fs::read(&file)?;
-                let kept = format!("{}-{part}.{format}", bench.file_stem());
-                std::fs::write(target("e2e")?.join(kept), &bytes)?;
+                let path = format!("{}-{part}.{format}", bench.file_stem());
+                std::fs::write(target("e2e")?.join(path), &bytes)?;
                 std::fs::remove_file(file)?;
-                let is_picture = match format {
+                let is_image = match format {
                     "png" => bytes.starts_with(b"\x89PNG") && bytes.len() > 20_000,
                     _ => {
                         let text = String::from_utf8(bytes)?;
                         text.starts_with("<svg") && text.contains("S1")
                     }
                 };
-                ensure!(is_picture, "the {format} of the {part} is empty");
+                ensure!(is_image, "the {format} of the {part} is empty");
                 press(&page, "\u{e00c}").await?;
             }
         }

@@ -21,12 +21,12 @@ use tests::harness::{Page, Selector, TIMEOUT, by, run_parallel, until};
 use types::{frame::Frame, id::StoreId, permission::PERMISSIONS};
 
 use crate::{
-    rows::{at, follower, press},
+    rows::{find_follower, press, store_selector},
     screens::resize,
 };
 
 /// The commands, ordered so that each is enabled and none crashes the store.
-fn commands(store: StoreId) -> Vec<Command> {
+fn ordered_commands(store: StoreId) -> Vec<Command> {
     let on_store = [CRASH_LATER.commands, CLOCK.commands].concat();
     let on_store = on_store.into_iter().map(|command| command.on(store));
     let on_links = ON_LINKS.iter().map(|command| command.on(Links::Of(store)));
@@ -34,42 +34,45 @@ fn commands(store: StoreId) -> Vec<Command> {
     on_store.chain(on_links).chain(workload).collect()
 }
 
-async fn actions(page: &Page) -> Result<usize> {
+async fn count_actions(page: &Page) -> Result<usize> {
     let recording = Recording::decode(&page.recording().await?)?;
-    let inputs = recording.segments.iter().flat_map(|one| &one.inputs);
+    let inputs = recording
+        .segments
+        .iter()
+        .flat_map(|segment| &segment.inputs);
     Ok(inputs
-        .filter(|one| matches!(one.input, ExternalInput::Act(_)))
+        .filter(|recorded| matches!(recorded.input, ExternalInput::Act(_)))
         .count())
 }
 
 /// Runs a command from the search.
-pub(crate) async fn run(page: &Page, command: Command) -> Result<()> {
+pub(crate) async fn run_command(page: &Page, command: Command) -> Result<()> {
     press(page, "/").await?;
-    page.click(&search(page, command).await?).await
+    page.click(&search_command(page, command).await?).await
 }
 
 /// Types a command into the open search, and returns its row.
-async fn search(page: &Page, command: Command) -> Result<Selector> {
+async fn search_command(page: &Page, command: Command) -> Result<Selector> {
     let id = command.id();
-    let typed = match command.store() {
+    let query = match command.store() {
         None => id.to_owned(),
         Some(store) => format!("{id} {store}"),
     };
-    page.fill(&by("search-text"), &typed).await?;
+    page.fill(&by("search-text"), &query).await?;
     Ok(by("search-hit").with("hit", id))
 }
 
 /// Taps the center of an element once nothing covers it.
 async fn tap(page: &Page, selector: &Selector) -> Result<()> {
-    const MIDDLE: &str = "const element = document.querySelector(arguments[0]);
+    const FIND_CENTER: &str = "const element = document.querySelector(arguments[0]);
         if (!element) return null;
         element.scrollIntoView({ block: 'nearest' });
         const box = element.getBoundingClientRect();
         const [x, y] = [box.x + box.width / 2, box.y + box.height / 2];
         return element.contains(document.elementFromPoint(x, y)) ? { x, y } : null;";
-    let with = [json!(selector.to_string())];
-    let middle = || page.script::<Option<Value>>(MIDDLE, &with);
-    let point = until(format!("{selector} can be touched"), TIMEOUT, middle).await?;
+    let args = [json!(selector.to_string())];
+    let find_center = || page.script::<Option<Value>>(FIND_CENTER, &args);
+    let point = until(format!("{selector} can be tapped"), TIMEOUT, find_center).await?;
     let touch = async |kind, points| {
         let touch = json!({ "type": kind, "touchPoints": points });
         let browser = page.session.driver.cdp();
@@ -80,54 +83,54 @@ async fn tap(page: &Page, selector: &Selector) -> Result<()> {
     Ok(())
 }
 
-async fn is_recorded(page: &Page, command: Command, before: usize) -> Result<()> {
+async fn wait_until_recorded(page: &Page, command: Command, before: usize) -> Result<()> {
     until(format!("{} is recorded", command.id()), TIMEOUT, || async {
-        Ok((actions(page).await? > before).then_some(()))
+        Ok((count_actions(page).await? > before).then_some(()))
     })
     .await
 }
 
 /// Removes a follower with joint consensus. The command itself only starts the selection.
-async fn changes_voters(page: &Page) -> Result<()> {
-    let store = follower(page).await?;
-    run(page, CHANGE_VOTERS.command()).await?;
-    page.click(&at(store)).await?;
+async fn remove_follower(page: &Page) -> Result<()> {
+    let store = find_follower(page).await?;
+    run_command(page, CHANGE_VOTERS.command()).await?;
+    page.click(&store_selector(store)).await?;
     page.click(&by("voters-apply")).await?;
     page.find(&by("joint")).await?;
     page.play().await?;
     let has_left = |frame: &Frame| {
         let mut stores = frame.stores.iter();
-        let is_gone = stores.any(|one| one.id == store && one.peer.is_none());
+        let is_gone = stores.any(|other| other.id == store && other.peer.is_none());
         is_gone.then_some(())
     };
     page.frame_with("the store has left", has_left).await
 }
 
 /// Steps back one event, and branches from there with the same values.
-async fn continues(page: &Page) -> Result<()> {
+async fn branch_from_past(page: &Page) -> Result<()> {
     page.pause().await?;
-    run(page, STEP_BACK.command()).await?;
-    page.data_is(&by("past"), "moving", "false").await?;
-    run(page, CONTINUE.command()).await?;
-    until("the past is the present", TIMEOUT, || async {
-        Ok((!page.shows(&by("past")).await?).then_some(()))
+    run_command(page, STEP_BACK.command()).await?;
+    page.wait_for_data(&by("past"), "moving", "false").await?;
+    run_command(page, CONTINUE.command()).await?;
+    until("the page has left the replay", TIMEOUT, || async {
+        Ok((!page.is_visible(&by("past")).await?).then_some(()))
     })
     .await?;
-    page.opened().await?;
+    page.wait_until_open().await?;
     page.play().await?;
     ensure!(page.get("key").await?.is_some());
     Ok(())
 }
 
-async fn runs_each_command(page: &Page, is_live: bool) -> Result<()> {
+async fn check_all_commands(page: &Page, is_live: bool) -> Result<()> {
     page.put("key", "1").await?;
-    changes_voters(page).await?;
-    let store = follower(page).await?;
+    remove_follower(page).await?;
+    let store = find_follower(page).await?;
     page.pause().await?;
-    for command in commands(store) {
-        let before = actions(page).await?;
-        run(page, command).await?;
-        is_recorded(page, command, before).await?;
+    for command in ordered_commands(store) {
+        let before = count_actions(page).await?;
+        run_command(page, command).await?;
+        wait_until_recorded(page, command, before).await?;
     }
     page.play().await?;
     page.put("key", "2").await?;
@@ -142,31 +145,35 @@ async fn runs_each_command(page: &Page, is_live: bool) -> Result<()> {
     }
     let mut playback = Playback::<Server>::new(recording, RULE_REGISTRIES);
     playback.seek(Goal::Time(playback.span().1))?;
-    ensure!(playback.matches_recording(), "the replay is another run");
-    continues(page).await
+    ensure!(playback.matches_recording(), "the replay diverged");
+    branch_from_past(page).await
 }
 
 #[tokio::test]
 async fn commands_work_in_simulated_cluster() -> Result<()> {
-    run_parallel(|bench| async move { runs_each_command(&bench.page("").await?, false).await })
+    run_parallel(|bench| async move { check_all_commands(&bench.page("").await?, false).await })
         .await
 }
 
 #[tokio::test]
 async fn commands_work_in_live_cluster() -> Result<()> {
-    run_parallel(|bench| async move { runs_each_command(&bench.live_page("").await?, true).await })
+    run_parallel(|bench| async move { check_all_commands(&bench.live_page("").await?, true).await })
         .await
 }
 
 #[tokio::test]
 async fn commands_work_in_embed_with_allow_list() -> Result<()> {
     run_parallel(|bench| async move {
-        let all = [commands(StoreId::new(1)), vec![CHANGE_VOTERS.command()]].concat();
-        let is_needed = |one| all.iter().any(|command| command.allowed_by() == Some(one));
-        let needed = PERMISSIONS.into_iter().filter(|(_, one)| is_needed(*one));
-        let words: Vec<&str> = needed.map(|(word, _)| word).collect();
-        let query = format!("&embed=1&allow={}", words.join("+"));
-        runs_each_command(&bench.page(&query).await?, false).await
+        let all = [
+            ordered_commands(StoreId::new(1)),
+            vec![CHANGE_VOTERS.command()],
+        ]
+        .concat();
+        let is_needed = |perm| all.iter().any(|command| command.allowed_by() == Some(perm));
+        let needed = PERMISSIONS.into_iter().filter(|(_, perm)| is_needed(*perm));
+        let names: Vec<&str> = needed.map(|(name, _)| name).collect();
+        let query = format!("&embed=1&allow={}", names.join("+"));
+        check_all_commands(&bench.page(&query).await?, false).await
     })
     .await
 }
@@ -175,31 +182,31 @@ async fn commands_work_in_embed_with_allow_list() -> Result<()> {
 async fn commands_work_by_touch_on_phone() -> Result<()> {
     run_parallel(|bench| async move {
         let page = &bench.page("").await?;
-        let store = follower(page).await?;
+        let store = find_follower(page).await?;
         page.pause().await?;
         resize(page, (390, 844)).await?;
-        page.data_is(&by("app"), "layout", "mobile").await?;
-        let run = async |command| {
+        page.wait_for_data(&by("app"), "layout", "mobile").await?;
+        let run_command = async |command| {
             tap(page, &by("search-open")).await?;
-            tap(page, &search(page, command).await?).await
+            tap(page, &search_command(page, command).await?).await
         };
-        let before = actions(page).await?;
-        run(CHANGE_VOTERS.command()).await?;
-        tap(page, &at(store)).await?;
+        let before = count_actions(page).await?;
+        run_command(CHANGE_VOTERS.command()).await?;
+        tap(page, &store_selector(store)).await?;
         tap(page, &by("voters-apply")).await?;
-        is_recorded(page, CHANGE_VOTERS.command(), before).await?;
+        wait_until_recorded(page, CHANGE_VOTERS.command(), before).await?;
         page.pause().await?;
-        for command in commands(store) {
-            let before = actions(page).await?;
-            run(command).await?;
-            is_recorded(page, command, before).await?;
+        for command in ordered_commands(store) {
+            let before = count_actions(page).await?;
+            run_command(command).await?;
+            wait_until_recorded(page, command, before).await?;
         }
-        run(STEP_BACK.command()).await?;
-        page.data_is(&by("past"), "moving", "false").await?;
-        run(CONTINUE.command()).await?;
+        run_command(STEP_BACK.command()).await?;
+        page.wait_for_data(&by("past"), "moving", "false").await?;
+        run_command(CONTINUE.command()).await?;
         until("a branch is open", TIMEOUT, || async {
-            let address = page.session.driver.current_url().await?;
-            Ok(address.as_str().contains("cluster=branch-").then_some(()))
+            let url = page.session.driver.current_url().await?;
+            Ok(url.as_str().contains("cluster=branch-").then_some(()))
         })
         .await?;
         resize(page, (1440, 900)).await

@@ -17,7 +17,9 @@ use tests::harness::{
 };
 use types::time::VirtualTime;
 
-use crate::{clusters::FULL, offline::COPIED, own_raft::DROP, screens};
+use crate::{
+    clusters::SIMULATE_FULL_STORAGE, offline::WAIT_FOR_CACHE, own_raft::DROP_FILE, screens,
+};
 
 const OLD: u32 = ENGINE_VERSION;
 const NEW: u32 = ENGINE_VERSION + 1;
@@ -25,7 +27,7 @@ const NEW: u32 = ENGINE_VERSION + 1;
 const RECORDING: &[u8] = include_bytes!("../fixtures/run.recording");
 
 /// Lists the engine directories in each cached build.
-const FOLDERS_OF_COPIES: &str = r"
+const LIST_CACHED_ENGINE_DIRS: &str = r"
     const names = (await caches.keys()).filter((name) => !name.endsWith(' ')).sort();
     return await Promise.all(names.map(async (name) => {
         const files = await (await caches.open(name)).keys();
@@ -33,12 +35,12 @@ const FOLDERS_OF_COPIES: &str = r"
     }));";
 
 /// A site in a subdirectory of its host, and a browser.
-struct Visit {
+struct TestSite {
     server: Server,
     page: Page,
 }
 
-impl Visit {
+impl TestSite {
     /// `site` is `both`, or `newest` to omit the current engine.
     async fn new(bench: &Fixture, site: &str, hosting: Hosting) -> Result<Self> {
         let sites = std::env::var_os("E2E_RELEASES").map(PathBuf::from);
@@ -54,7 +56,7 @@ impl Visit {
         self.server.url(&format!("{SUB_PATH}{path}"))
     }
 
-    async fn go(&self, path: &str) -> Result<()> {
+    async fn navigate(&self, path: &str) -> Result<()> {
         let driver = &self.page.session.driver;
         // A URL that differs only in its fragment would not trigger a load.
         driver.goto("about:blank").await?;
@@ -62,21 +64,21 @@ impl Visit {
     }
 
     /// Waits until this engine's page has opened from its own directory.
-    async fn arrives(&self, engine: u32) -> Result<()> {
+    async fn wait_for_engine(&self, engine: u32) -> Result<()> {
         let script = "const { engine, phase } = document.documentElement.dataset;
             return location.href.startsWith(a[0]) && engine == a[1] && phase === 'open';";
-        let wanted = [json!(self.url(&format!("e{engine}/"))), json!(engine)];
+        let args = [json!(self.url(&format!("e{engine}/"))), json!(engine)];
         until(format!("engine {engine} is open"), TIMEOUT, || async {
             // Scripts fail during navigation.
-            let is_there = self.page.task::<bool>(script, &wanted).await;
-            Ok(is_there.unwrap_or(false).then_some(()))
+            let is_open = self.page.task::<bool>(script, &args).await;
+            Ok(is_open.unwrap_or(false).then_some(()))
         })
         .await
     }
 
     async fn open(&self, path: &str, engine: u32) -> Result<()> {
-        self.go(path).await?;
-        self.arrives(engine).await
+        self.navigate(path).await?;
+        self.wait_for_engine(engine).await
     }
 
     /// Creates a share link in the page at `path`. Returns the link and the hash of its run.
@@ -84,33 +86,39 @@ impl Visit {
         let page = &self.page;
         self.open(&format!("{path}?hooks=1{SIMULATED}"), engine)
             .await?;
-        page.opened().await?;
+        page.wait_until_open().await?;
         page.crash(page.leader().await?.id).await?;
         page.pause().await?;
         let hash = page.hashes().await?.run;
         page.click(&by("share-open")).await?;
         let read = "return document.querySelector('[data-testid=share-link]')?.value ?? null";
-        let link = until("a link", TIMEOUT, || page.script(read, &[])).await?;
+        let link = until("the share link is shown", TIMEOUT, || {
+            page.script(read, &[])
+        })
+        .await?;
         Ok((link, hash))
     }
 }
 
-async fn shows_run(page: &Page, hash: u64) -> Result<()> {
-    page.data_is(&by("past"), "moving", "false").await?;
+async fn wait_for_run(page: &Page, hash: u64) -> Result<()> {
+    page.wait_for_data(&by("past"), "moving", "false").await?;
     let hash = format!("{hash:016x}");
-    page.data_is(&by("run-hash"), "value", &hash).await
+    page.wait_for_data(&by("run-hash"), "value", &hash).await
 }
 
 /// Waits for the line with this text, which must name the engine.
-async fn says(page: &Page, text: &str, engine: u32) -> Result<()> {
+async fn assert_engine_line(page: &Page, text: &str, engine: u32) -> Result<()> {
     let line = page.text(&by("engine-line").with("text", text)).await?;
     let name = format!("engine {engine}");
-    ensure!(line.to_lowercase().contains(&name), "it says {line:?}");
+    ensure!(
+        line.to_lowercase().contains(&name),
+        "unexpected text: {line:?}"
+    );
     Ok(())
 }
 
 /// The same recording, relabeled with another engine version.
-fn relabelled(recording: &[u8], engine: u32) -> Result<Recording> {
+fn with_engine_version(recording: &[u8], engine: u32) -> Result<Recording> {
     let mut recording = Recording::decode(recording)?;
     for segment in &mut recording.segments {
         segment.engine_version = engine;
@@ -123,7 +131,7 @@ fn last_hash(recording: &[u8]) -> Result<u64> {
     Ok(last.context("no segment")?.end.run_hash)
 }
 
-fn with_files<const N: usize>(files: [(&str, Vec<u8>); N]) -> Hosting {
+fn hosting_with_files<const N: usize>(files: [(&str, Vec<u8>); N]) -> Hosting {
     let pages = files.map(|(name, bytes)| (format!("{SUB_PATH}{name}"), bytes));
     Hosting {
         pages: BTreeMap::from(pages),
@@ -133,80 +141,80 @@ fn with_files<const N: usize>(files: [(&str, Vec<u8>); N]) -> Hosting {
 }
 
 #[tokio::test]
-#[ignore = "a second engine"]
+#[ignore = "requires a second engine build"]
 async fn golden_hash_is_specific_to_engine() -> Result<()> {
     run_parallel(|bench| async move {
-        let (seed, hash) = Golden::parse(golden::FILE).context("the hashes")?.runs[0];
+        let (seed, hash) = Golden::parse(golden::FILE)
+            .context("invalid golden file")?
+            .runs[0];
         let end = VirtualTime::new(golden::VIRTUAL_SECONDS * 1_000_000);
         let mut run = Simulation::<cluster::Server>::new(simulator::random_config(seed, end));
         run.run_until(end);
-        let claimed = relabelled(run.recording(), NEW)?.encode();
-        let files = [("golden", run.recording().to_vec()), ("claimed", claimed)];
-        let visit = Visit::new(&bench, "both", with_files(files)).await?;
+        let relabeled = with_engine_version(run.recording(), NEW)?.encode();
+        let files = [("golden", run.recording().to_vec()), ("claimed", relabeled)];
+        let site = TestSite::new(&bench, "both", hosting_with_files(files)).await?;
 
-        visit
-            .open(&format!("?recording=golden{SIMULATED}"), OLD)
+        site.open(&format!("?recording=golden{SIMULATED}"), OLD)
             .await?;
-        shows_run(&visit.page, hash).await?;
-        says(&visit.page, "made", OLD).await?;
+        wait_for_run(&site.page, hash).await?;
+        assert_engine_line(&site.page, "made", OLD).await?;
 
         // The next engine produces a different run from the same seed and inputs.
-        visit
-            .open(&format!("?recording=claimed{SIMULATED}"), NEW)
+        site.open(&format!("?recording=claimed{SIMULATED}"), NEW)
             .await?;
-        let refusal = by("notice").with("notice", "NoRecording");
-        let refusal = visit.page.text(&refusal).await?;
-        ensure!(refusal.contains("at event"), "it says {refusal:?}");
+        let notice = by("notice").with("notice", "NoRecording");
+        let notice = site.page.text(&notice).await?;
+        ensure!(notice.contains("at event"), "unexpected notice: {notice:?}");
         Ok(())
     })
     .await
 }
 
 #[tokio::test]
-#[ignore = "a second engine"]
+#[ignore = "requires a second engine build"]
 async fn link_opens_in_original_engine() -> Result<()> {
     run_parallel(|bench| async move {
-        let visit = Visit::new(&bench, "both", Hosting::default()).await?;
-        let page = &visit.page;
-        let (link, hash) = visit.share(&format!("e{OLD}/"), OLD).await?;
-        let (folder, run) = link.split_once('#').context("a link to a run")?;
-        ensure!(folder == visit.url(&format!("e{OLD}/")), "{link}");
+        let site = TestSite::new(&bench, "both", Hosting::default()).await?;
+        let page = &site.page;
+        let (link, hash) = site.share(&format!("e{OLD}/"), OLD).await?;
+        let (dir, run) = link.split_once('#').context("the link has no fragment")?;
+        ensure!(dir == site.url(&format!("e{OLD}/")), "{link}");
         // Links from before the first release have no engine directory.
-        visit.open(&format!("?stores=3#{run}"), OLD).await?;
-        shows_run(page, hash).await?;
-        says(page, "made", OLD).await?;
+        site.open(&format!("?stores=3#{run}"), OLD).await?;
+        wait_for_run(page, hash).await?;
+        assert_engine_line(page, "made", OLD).await?;
 
-        let (link, hash) = visit.share("", NEW).await?;
-        let (_, run) = link.split_once('#').context("a link to a run")?;
-        visit.open(&format!("e{OLD}/?stores=3#{run}"), NEW).await?;
-        shows_run(page, hash).await?;
-        says(page, "made-by-newest", NEW).await
+        let (link, hash) = site.share("", NEW).await?;
+        let (_, run) = link.split_once('#').context("the link has no fragment")?;
+        site.open(&format!("e{OLD}/?stores=3#{run}"), NEW).await?;
+        wait_for_run(page, hash).await?;
+        assert_engine_line(page, "made-by-newest", NEW).await
     })
     .await
 }
 
 #[tokio::test]
-#[ignore = "a second engine"]
+#[ignore = "requires a second engine build"]
 async fn dropped_recording_opens_in_original_engine() -> Result<()> {
     run_parallel(|bench| async move {
-        let visit = Visit::new(&bench, "both", Hosting::default()).await?;
-        visit.open(&format!("?{SIMULATED}"), NEW).await?;
+        let site = TestSite::new(&bench, "both", Hosting::default()).await?;
+        site.open(&format!("?{SIMULATED}"), NEW).await?;
         let file = [json!("run.raftrec"), json!(RECORDING)];
-        visit.page.task::<Value>(DROP, &file).await?;
-        visit.arrives(OLD).await?;
-        shows_run(&visit.page, last_hash(RECORDING)?).await?;
-        says(&visit.page, "made", OLD).await
+        site.page.task::<Value>(DROP_FILE, &file).await?;
+        site.wait_for_engine(OLD).await?;
+        wait_for_run(&site.page, last_hash(RECORDING)?).await?;
+        assert_engine_line(&site.page, "made", OLD).await
     })
     .await
 }
 
 #[tokio::test]
-#[ignore = "a second engine"]
+#[ignore = "requires a second engine build"]
 async fn cross_origin_embeds_resume_older_engine_runs() -> Result<()> {
     run_parallel(|bench| async move {
-        let visit = Visit::new(&bench, "both", Hosting::default()).await?;
-        let (page, script) = (&visit.page, visit.url("embed.js"));
-        let link = visit.url(&fragment(&Recording::decode(RECORDING)?.encode_link()));
+        let site = TestSite::new(&bench, "both", Hosting::default()).await?;
+        let (page, script) = (&site.page, site.url("embed.js"));
+        let link = site.url(&fragment(&Recording::decode(RECORDING)?.encode_link()));
         let embeds = [
             (format!("link=\"{link}\""), OLD),
             ("recording=\"run.raftrec\"".to_owned(), OLD),
@@ -218,19 +226,19 @@ async fn cross_origin_embeds_resume_older_engine_runs() -> Result<()> {
                  <raft-playground {attribute}></raft-playground>"
             );
             let files = [("unit", html.into()), ("run.raftrec", RECORDING.into())];
-            let course = bench.host(with_files(files)).await?;
+            let course = bench.serve(hosting_with_files(files)).await?;
             let driver = &page.session.driver;
             driver.goto(course.url(&format!("{SUB_PATH}unit"))).await?;
-            let ask = "return await document.querySelector('raft-playground').ask('state');";
-            page.task::<Value>(ask, &[]).await?;
+            let get_state = "return await document.querySelector('raft-playground').ask('state');";
+            page.task::<Value>(get_state, &[]).await?;
             driver.enter_frame(0).await?;
-            visit.arrives(engine).await?;
+            site.wait_for_engine(engine).await?;
             match engine {
-                OLD => says(page, "made", OLD).await?,
-                _ => ensure!(!page.shows(&by("engine-line")).await?),
+                OLD => assert_engine_line(page, "made", OLD).await?,
+                _ => ensure!(!page.is_visible(&by("engine-line")).await?),
             }
-            let refusal = by("notice").with("notice", "NoRecording");
-            ensure!(!page.shows(&refusal).await?, "{attribute} is refused");
+            let notice = by("notice").with("notice", "NoRecording");
+            ensure!(!page.is_visible(&notice).await?, "{attribute} was rejected");
             driver.enter_default_frame().await?;
         }
         Ok(())
@@ -239,20 +247,21 @@ async fn cross_origin_embeds_resume_older_engine_runs() -> Result<()> {
 }
 
 #[tokio::test]
-#[ignore = "a second engine"]
+#[ignore = "requires a second engine build"]
 async fn removed_engine_is_reported() -> Result<()> {
     run_parallel(|bench| async move {
-        let visit = Visit::new(&bench, "newest", Hosting::default()).await?;
-        let page = &visit.page;
+        let site = TestSite::new(&bench, "newest", Hosting::default()).await?;
+        let page = &site.page;
         let run = fragment(&Recording::decode(RECORDING)?.encode_link());
-        visit.open(&format!("?{SIMULATED}{run}"), NEW).await?;
-        says(page, "missing", OLD).await?;
+        site.open(&format!("?{SIMULATED}{run}"), NEW).await?;
+        assert_engine_line(page, "missing", OLD).await?;
 
-        visit.go(&format!("e{OLD}/{run}")).await?;
+        site.navigate(&format!("e{OLD}/{run}")).await?;
         let title = "return document.querySelector('ul') && document.querySelector('h1').innerText";
-        let title: String = until("a sentence", TIMEOUT, || page.script(title, &[])).await?;
+        let title: String =
+            until("the title is shown", TIMEOUT, || page.script(title, &[])).await?;
         ensure!(title.contains(&format!("needs engine {OLD}")), "{title}");
-        screens::check(page, bench.kind, "an engine that is gone").await
+        screens::audit_page(page, bench.kind, "a removed engine").await
     })
     .await
 }
@@ -260,116 +269,125 @@ async fn removed_engine_is_reported() -> Result<()> {
 #[tokio::test]
 async fn single_engine_page_reports_required_engine() -> Result<()> {
     run_parallel(|bench| async move {
-        let run = fragment(&relabelled(RECORDING, 300)?.encode_link());
+        let run = fragment(&with_engine_version(RECORDING, 300)?.encode_link());
         let page = bench.page(&run).await?;
-        says(&page, "missing", 300).await?;
+        assert_engine_line(&page, "missing", 300).await?;
         page.session.driver.goto("about:blank").await?;
 
         let page = Page::new(page.session, &bench.page_url(SIMULATED));
         page.open().await?;
-        let file = [json!("run"), json!(relabelled(RECORDING, 7)?.encode())];
-        page.task::<Value>(DROP, &file).await?;
-        says(&page, "missing", 7).await?;
+        let file = [
+            json!("run"),
+            json!(with_engine_version(RECORDING, 7)?.encode()),
+        ];
+        page.task::<Value>(DROP_FILE, &file).await?;
+        assert_engine_line(&page, "missing", 7).await?;
         page.leader().await.map(drop)
     })
     .await
 }
 
 /// Opens the next engine's default cluster with storage full, and deletes every offered cluster.
-async fn delete_other_clusters(visit: &Visit) -> Result<()> {
-    let (page, path) = (&visit.page, format!("e{NEW}/?stores=3"));
-    visit.open(&path, NEW).await?;
+async fn delete_other_clusters(site: &TestSite) -> Result<()> {
+    let (page, path) = (&site.page, format!("e{NEW}/?stores=3"));
+    site.open(&path, NEW).await?;
     let read = "return (await fetch('worker.js')).text()";
-    let full = format!("{FULL}{}", page.task::<String>(read, &[]).await?);
+    let full = format!(
+        "{SIMULATE_FULL_STORAGE}{}",
+        page.task::<String>(read, &[]).await?
+    );
     let files = [(&*format!("e{NEW}/worker.js"), full.into_bytes())];
-    visit.server.change(with_files(files));
-    visit.open(&path, NEW).await?;
+    site.server.reconfigure(hosting_with_files(files));
+    site.open(&path, NEW).await?;
     page.click(&by("banner-delete")).await?;
     page.click(&by("banner-delete-yes")).await?;
     let is_gone = "return (await indexedDB.databases()).every(({ name }) => name !== a[0]) || null";
     let name = [json!(format!("rp-e{NEW}/week"))];
-    until("it is deleted", TIMEOUT, || {
+    until("the cluster is deleted", TIMEOUT, || {
         page.task::<Option<bool>>(is_gone, &name)
     })
     .await?;
-    visit.server.change(Hosting::default());
+    site.server.reconfigure(Hosting::default());
     Ok(())
 }
 
 #[tokio::test]
-#[ignore = "a second engine"]
+#[ignore = "requires a second engine build"]
 async fn each_engine_keeps_its_own_clusters() -> Result<()> {
     run_parallel(|bench| async move {
-        let visit = Visit::new(&bench, "both", Hosting::default()).await?;
-        let page = &visit.page;
+        let site = TestSite::new(&bench, "both", Hosting::default()).await?;
+        let page = &site.page;
         let query = format!("?hooks=1&cluster=week&stores=3{ONE_REGION}");
-        let value = async |path: &str, engine| {
-            visit.open(&format!("{path}{query}"), engine).await?;
-            page.opened().await?;
+        let read_key = async |path: &str, engine| {
+            site.open(&format!("{path}{query}"), engine).await?;
+            page.wait_until_open().await?;
             page.leader().await?;
             page.get("key").await
         };
         let (old, new) = (format!("e{OLD}/"), format!("e{NEW}/"));
-        ensure!(value(&old, OLD).await?.is_none());
+        ensure!(read_key(&old, OLD).await?.is_none());
         page.put("key", "old").await?;
         // A URL without an engine redirects to the engine that has the cluster.
-        ensure!(value("", OLD).await?.as_deref() == Some("old"));
-        says(page, "older", OLD).await?;
+        ensure!(read_key("", OLD).await?.as_deref() == Some("old"));
+        assert_engine_line(page, "older", OLD).await?;
         page.pause().await?;
-        screens::check(page, bench.kind, "the line of an engine").await?;
+        screens::audit_page(page, bench.kind, "the engine notice").await?;
 
-        ensure!(value(&new, NEW).await?.is_none(), "it is the old cluster");
-        says(page, "clusters", OLD).await?;
+        ensure!(
+            read_key(&new, NEW).await?.is_none(),
+            "opened the old cluster"
+        );
+        assert_engine_line(page, "clusters", OLD).await?;
         page.put("key", "new").await?;
-        delete_other_clusters(&visit).await?;
+        delete_other_clusters(&site).await?;
 
-        visit.go("versions.html").await?;
+        site.navigate("versions.html").await?;
         let links = "const links = [...document.querySelectorAll('li p a')];
             return links.length ? links.map((link) => link.href) : null";
-        let links: Vec<String> = until("a list", TIMEOUT, || page.script(links, &[])).await?;
+        let links: Vec<String> =
+            until("the list is shown", TIMEOUT, || page.script(links, &[])).await?;
         let saved = [(new, "default"), (old, "week")];
-        let saved = saved.map(|(folder, name)| visit.url(&format!("{folder}?cluster={name}")));
+        let saved = saved.map(|(dir, name)| site.url(&format!("{dir}?cluster={name}")));
         ensure!(links == saved, "{links:?}");
-        screens::check(page, bench.kind, "the list of versions").await?;
-        ensure!(value("", OLD).await?.as_deref() == Some("old"));
+        screens::audit_page(page, bench.kind, "the list of versions").await?;
+        ensure!(read_key("", OLD).await?.as_deref() == Some("old"));
         Ok(())
     })
     .await
 }
 
 #[tokio::test]
-#[ignore = "a second engine"]
+#[ignore = "requires a second engine build"]
 async fn each_engine_opens_offline_from_own_cache() -> Result<()> {
     run_parallel(|bench| async move {
         let hosting = Hosting {
-            always_asks: true,
+            no_cache: true,
             ..Hosting::default()
         };
-        let visit = Visit::new(&bench, "both", hosting).await?;
-        let page = &visit.page;
+        let site = TestSite::new(&bench, "both", hosting).await?;
+        let page = &site.page;
         // `boot.js` would do this after a delay.
-        let copy = "await import(new URL('offline.start.js', location.href));";
+        let cache_now = "await import(new URL('offline.start.js', location.href));";
         for engine in [NEW, OLD] {
-            visit
-                .open(&format!("e{engine}/?{SIMULATED}"), engine)
+            site.open(&format!("e{engine}/?{SIMULATED}"), engine)
                 .await?;
-            page.task::<Value>(copy, &[]).await?;
-            page.task::<Value>(COPIED, &[]).await?;
+            page.task::<Value>(cache_now, &[]).await?;
+            page.task::<Value>(WAIT_FOR_CACHE, &[]).await?;
         }
-        visit.go("versions.html").await?;
-        page.task::<Value>(COPIED, &[]).await?;
-        let folders: Vec<Vec<String>> = page.task(FOLDERS_OF_COPIES, &[]).await?;
-        let own = [String::new(), format!("e{OLD}/"), format!("e{NEW}/")];
-        ensure!(folders == own.map(|folder| [folder]), "{folders:?}");
-        visit.server.change(Hosting {
+        site.navigate("versions.html").await?;
+        page.task::<Value>(WAIT_FOR_CACHE, &[]).await?;
+        let dirs: Vec<Vec<String>> = page.task(LIST_CACHED_ENGINE_DIRS, &[]).await?;
+        let expected = [String::new(), format!("e{OLD}/"), format!("e{NEW}/")];
+        ensure!(dirs == expected.map(|dir| [dir]), "{dirs:?}");
+        site.server.reconfigure(Hosting {
             is_down: true,
             ..Hosting::default()
         });
-        visit.open(&format!("?{SIMULATED}"), NEW).await?;
+        site.open(&format!("?{SIMULATED}"), NEW).await?;
         // Only the workers of the old engine can replay this.
         let run = fragment(&Recording::decode(RECORDING)?.encode_link());
-        visit.open(&format!("?{SIMULATED}{run}"), OLD).await?;
-        shows_run(page, last_hash(RECORDING)?).await
+        site.open(&format!("?{SIMULATED}{run}"), OLD).await?;
+        wait_for_run(page, last_hash(RECORDING)?).await
     })
     .await
 }

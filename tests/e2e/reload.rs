@@ -13,10 +13,10 @@ use types::io::Stop;
 use types::time::US_PER_MS;
 
 /// Maximum unsaved virtual time that may be lost when a tab closes, in microseconds.
-const UNSAVED_US: u64 = 1_500 * US_PER_MS;
+const MAX_UNSAVED_US: u64 = 1_500 * US_PER_MS;
 
 /// Closes the tab and opens the page in a new one.
-async fn close_and_open(page: &Page) -> Result<()> {
+async fn reopen_tab(page: &Page) -> Result<()> {
     let driver = &page.session.driver;
     let old = driver.window().await?;
     let new = driver.new_tab().await?;
@@ -44,17 +44,17 @@ async fn reopened_tab_restores_cluster() -> Result<()> {
             .copied()
             .filter(|store| *store != leader.id)
             .collect();
-        let (crashed, lonely) = (followers[0], followers[1]);
+        let (crashed, isolated) = (followers[0], followers[1]);
         page.crash(crashed).await?;
         let rest = stores
             .iter()
             .copied()
-            .filter(|store| *store != lonely)
+            .filter(|store| *store != isolated)
             .collect();
-        page.cut(&[vec![lonely], rest]).await?;
+        page.partition(&[vec![isolated], rest]).await?;
         page.put("kept too", "2").await?;
         let before = page.frame().await?;
-        close_and_open(&page).await?;
+        reopen_tab(&page).await?;
         let after = page.frame().await?;
         ensure!(
             after.event.segment == before.event.segment + 1,
@@ -62,8 +62,8 @@ async fn reopened_tab_restores_cluster() -> Result<()> {
             after.event
         );
         ensure!(
-            after.now.get() + UNSAVED_US >= before.now.get(),
-            "the clock fell back from {} to {}",
+            after.now.get() + MAX_UNSAVED_US >= before.now.get(),
+            "the clock went back from {} to {}",
             before.now,
             after.now
         );
@@ -78,8 +78,8 @@ async fn reopened_tab_restores_cluster() -> Result<()> {
             after.settings
         );
         let store = after.stores.iter().find(|store| store.id == crashed);
-        let life = &store.context("a store vanished")?.life;
-        ensure!(*life == ProcessStatus::Crashed, "{crashed} is {life:?}");
+        let status = &store.context("the store is missing")?.life;
+        ensure!(*status == ProcessStatus::Crashed, "{crashed} is {status:?}");
         page.leader().await?;
         ensure!(page.get("kept").await?.as_deref() == Some("1"));
         ensure!(page.get("kept too").await?.as_deref() == Some("2"));
@@ -108,7 +108,7 @@ async fn reset_creates_cluster_with_requested_size() -> Result<()> {
         let fresh = fresh.await?;
         ensure!(
             fresh.now < before.now,
-            "the clock went on: {} to {}",
+            "the clock was not reset: {} to {}",
             before.now,
             fresh.now
         );
@@ -119,10 +119,10 @@ async fn reset_creates_cluster_with_requested_size() -> Result<()> {
         );
         page.put("new", "2").await?;
         page.wait_for_convergence().await?;
-        close_and_open(&page).await?;
+        reopen_tab(&page).await?;
         ensure!(
             page.frame().await?.stores.len() == 3,
-            "the old cluster came back"
+            "the old cluster was restored"
         );
         page.leader().await?;
         ensure!(page.get("new").await?.as_deref() == Some("2"));
@@ -136,13 +136,13 @@ async fn cluster_reaches_requested_speed() -> Result<()> {
     run_exclusive(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;
-        for asked in [100, 4_000] {
-            page.run(Run::Speed(asked)).await?;
-            let what = format!("{asked} thousandths of real time are reached");
+        for requested in [100, 4_000] {
+            page.run(Run::Speed(requested)).await?;
+            let what = format!("the speed reaches {requested} permille");
             page.frame_with(&what, |frame| {
-                let reached = frame.pace.actual_permille;
-                let near = reached >= asked * 8 / 10 && reached <= asked * 12 / 10;
-                (frame.pace.requested_permille == asked && near).then_some(())
+                let actual = frame.pace.actual_permille;
+                let is_close = actual >= requested * 8 / 10 && actual <= requested * 12 / 10;
+                (frame.pace.requested_permille == requested && is_close).then_some(())
             })
             .await?;
         }
@@ -153,9 +153,9 @@ async fn cluster_reaches_requested_speed() -> Result<()> {
 
 const DELETE_DATABASE: &str = "
     await new Promise((done, fail) => {
-        const asked = indexedDB.deleteDatabase(a[0]);
-        asked.onsuccess = done;
-        asked.onerror = () => fail(asked.error);
+        const request = indexedDB.deleteDatabase(a[0]);
+        request.onsuccess = done;
+        request.onerror = () => fail(request.error);
     });
 ";
 
@@ -167,7 +167,7 @@ async fn store_with_deleted_database_reports_it_and_does_not_vote() -> Result<()
         let lost = page.wait_for_convergence().await?.stores[0].id;
         page.crash(lost).await?;
         page.wait_for_state(lost, &ProcessStatus::Crashed).await?;
-        let database = Database::of(&bench.cluster("c"), lost);
+        let database = Database::new(&bench.cluster("c"), lost);
         let _: Value = page
             .task(DELETE_DATABASE, &[json!(database.name())])
             .await?;
@@ -186,7 +186,7 @@ async fn store_with_deleted_database_reports_it_and_does_not_vote() -> Result<()
 }
 
 /// Removes every row of the database `a[0]`, but not the database.
-const EMPTY_DATABASE: &str = "
+const CLEAR_DATABASE: &str = "
     const database = await new Promise((done, fail) => {
         const request = indexedDB.open(a[0]);
         request.onsuccess = () => done(request.result);
@@ -205,10 +205,10 @@ async fn store_with_emptied_database_does_not_vote() -> Result<()> {
         page.put("kept", "1").await?;
         let stores = page.wait_for_convergence().await?.stores;
         let (emptied, deleted) = (stores[0].id, stores[1].id);
-        for (store, script) in [(emptied, EMPTY_DATABASE), (deleted, DELETE_DATABASE)] {
+        for (store, script) in [(emptied, CLEAR_DATABASE), (deleted, DELETE_DATABASE)] {
             page.crash(store).await?;
             page.wait_for_state(store, &ProcessStatus::Crashed).await?;
-            let database = Database::of(&bench.cluster("c"), store);
+            let database = Database::new(&bench.cluster("c"), store);
             let _: Value = page.task(script, &[json!(database.name())]).await?;
         }
         // Nothing recreates a missing disk, not even a fault that needs one.
@@ -234,8 +234,8 @@ async fn orphaned_disks_are_wiped_only_on_confirmation() -> Result<()> {
     run_parallel(|bench| async move {
         let page = bench.live_page("").await?;
         page.put("kept", "1").await?;
-        let address = bench.page_url("");
-        let (site, _) = address.split_once("/?").context("no query")?;
+        let url = bench.page_url("");
+        let (site, _) = url.split_once("/?").context("no query")?;
         page.session
             .driver
             .goto(format!("{site}/favicon.svg"))
@@ -245,10 +245,10 @@ async fn orphaned_disks_are_wiped_only_on_confirmation() -> Result<()> {
             .task(DELETE_DATABASE, &[json!(storage_name(&cluster))])
             .await?;
         for _ in 0..2 {
-            page.session.driver.goto(address.as_str()).await?;
-            page.phase("cannot-open").await?;
+            page.session.driver.goto(url.as_str()).await?;
+            page.wait_for_phase("cannot-open").await?;
         }
-        let disk = Database::of(&cluster, StoreId::new(1));
+        let disk = Database::new(&cluster, StoreId::new(1));
         ensure!(!disk.rows(&page).await?.is_empty());
         Ok(())
     })

@@ -11,27 +11,27 @@ use types::raft::Role;
 use types::view::RowView;
 
 /// A scheduler, and three replicas on five stores.
-pub(crate) const MANY: &str = "&scheduler=on&replicas=3";
+pub(crate) const MULTI_REGION: &str = "&scheduler=on&replicas=3";
 /// The key at which the first region is split.
-pub(crate) const KEY: &str = "m";
+pub(crate) const SPLIT_KEY: &str = "m";
 
-/// The leader of the region that is shown.
+/// The leader of the shown region.
 pub(crate) fn leader(frame: &Frame) -> Option<StoreId> {
-    let leads = |store: &&types::frame::StoreFrame| {
+    let is_leader = |store: &&types::frame::StoreFrame| {
         store.peer.is_some() && store.role == Role::Leader && store.life == ProcessStatus::Up
     };
-    let newest = frame.stores.iter().filter(leads);
+    let newest = frame.stores.iter().filter(is_leader);
     newest.max_by_key(|store| store.term).map(|store| store.id)
 }
 
-pub(crate) async fn led(page: &Page) -> Result<StoreId> {
-    page.frame_with("the region that is shown has a leader", leader)
+pub(crate) async fn wait_for_leader(page: &Page) -> Result<StoreId> {
+    page.frame_with("the shown region has a leader", leader)
         .await
 }
 
 /// A store with a peer of the shown region that is not its leader.
-pub(crate) async fn follower(page: &Page) -> Result<StoreId> {
-    page.frame_with("the region that is shown has a follower", |frame| {
+pub(crate) async fn find_follower(page: &Page) -> Result<StoreId> {
+    page.frame_with("the shown region has a follower", |frame| {
         let first = leader(frame)?;
         let mut stores = frame.stores.iter().filter(|store| store.peer.is_some());
         stores.find(|store| store.id != first).map(|store| store.id)
@@ -40,8 +40,11 @@ pub(crate) async fn follower(page: &Page) -> Result<StoreId> {
 }
 
 pub(crate) fn field<'a>(row: &'a StoredRow, name: &str) -> Option<&'a str> {
-    let named = |field: &&(String, String)| field.0 == name;
-    row.fields.iter().find(named).map(|field| field.1.as_str())
+    let has_name = |field: &&(String, String)| field.0 == name;
+    row.fields
+        .iter()
+        .find(has_name)
+        .map(|field| field.1.as_str())
 }
 
 /// The key of a row in its object store.
@@ -56,18 +59,18 @@ fn stored_key(key: &RowKey) -> Value {
         RowKey::Session { region, client } => json!([region.get(), client.get()]),
         RowKey::Data { cf, key } => json!([cf.name(), key.to_vec()]),
         RowKey::Snapshot { region, part } => json!([region.get(), part]),
-        RowKey::Scheduler(_) => panic!("a store has no rows of the scheduler"),
+        RowKey::Scheduler(_) => panic!("unexpected scheduler row on a store"),
     }
 }
 
 /// Converts a row reported by the page to its database representation.
-pub(crate) fn stored(seen: &RowView) -> StoredRow {
-    let row = &seen.row;
+pub(crate) fn to_stored_row(view: &RowView) -> StoredRow {
+    let row = &view.row;
     let text = |value: &FieldValue| match value {
         FieldValue::Number(number) => number.to_string(),
         FieldValue::Text(text) => text.clone(),
     };
-    let fields = seen.fields.iter();
+    let fields = view.fields.iter();
     StoredRow {
         table: row.key.table().name().to_owned(),
         key: stored_key(&row.key),
@@ -80,43 +83,48 @@ pub(crate) fn stored(seen: &RowView) -> StoredRow {
 }
 
 /// All rows on the disk of a store: from IndexedDB, or from the page if the cluster is simulated.
-pub(crate) async fn rows_of((bench, page): On<'_>, store: StoreId) -> Result<Vec<StoredRow>> {
+pub(crate) async fn read_rows(
+    (bench, page): TestEnv<'_>,
+    store: StoreId,
+) -> Result<Vec<StoredRow>> {
     if page.url.contains(SIMULATED) {
-        return Ok(page.rows(store).await?.rows.iter().map(stored).collect());
+        return Ok(page
+            .rows(store)
+            .await?
+            .rows
+            .iter()
+            .map(to_stored_row)
+            .collect());
     }
-    Database::of(&bench.cluster("c"), store).rows(page).await
+    Database::new(&bench.cluster("c"), store).rows(page).await
 }
 
 /// Waits until the disk of `store` has a row for which `fits` is true.
-pub(crate) async fn held(
-    on: On<'_>,
+pub(crate) async fn wait_for_row(
+    env: TestEnv<'_>,
     store: StoreId,
     what: &str,
-    fits: impl Fn(&StoredRow) -> bool,
+    predicate: impl Fn(&StoredRow) -> bool,
 ) -> Result<StoredRow> {
-    let fits = &fits;
+    let predicate = &predicate;
     // If the scheduler moves a region to the store, this waits for the balancer's next run and a
     // snapshot.
-    until(
-        format!("{store} holds {what}"),
-        3 * TIMEOUT,
-        || async move {
-            let rows = rows_of(on, store).await?;
-            Ok(rows.into_iter().find(fits))
-        },
-    )
+    until(format!("{store} has {what}"), 3 * TIMEOUT, || async move {
+        let rows = read_rows(env, store).await?;
+        Ok(rows.into_iter().find(predicate))
+    })
     .await
 }
 
-/// Waits until the disk of `store` has the region with this range and these peers.
-pub(crate) async fn holds_region(
-    on: (&Fixture, &Page),
+/// Waits until the disk of `store` has the region with this range.
+pub(crate) async fn wait_for_region(
+    env: (&Fixture, &Page),
     store: StoreId,
     region: RegionId,
     (start, end): (&str, &str),
 ) -> Result<()> {
     let what = format!("{region} from {start:?} to {end:?}");
-    held(on, store, &what, |row| {
+    wait_for_row(env, store, &what, |row| {
         row.table == "region_local_state"
             && row.key == json!([region.get()])
             && field(row, "state") == Some("Normal")
@@ -129,54 +137,56 @@ pub(crate) async fn holds_region(
 
 /// Waits until the disk of a removed store has no data. A simulated cluster drops the disk, and a
 /// live one keeps an empty database.
-pub(crate) async fn is_bare(on: On<'_>, store: StoreId) -> Result<()> {
-    let what = format!("the disk of {store} is like a new one");
+pub(crate) async fn wait_for_empty_disk(env: TestEnv<'_>, store: StoreId) -> Result<()> {
+    let what = format!("the disk of {store} is empty");
     until(what, TIMEOUT, || async move {
-        if on.1.url.contains(SIMULATED) {
-            return Ok(on.1.rows(store).await.is_err().then_some(()));
+        if env.1.url.contains(SIMULATED) {
+            return Ok(env.1.rows(store).await.is_err().then_some(()));
         }
-        let rows = rows_of(on, store).await?;
-        let is_first = |row: &StoredRow| field(row, "cycle") == Some("0");
-        Ok((rows.len() == 1 && rows.iter().all(is_first)).then_some(()))
+        let rows = read_rows(env, store).await?;
+        let is_initial = |row: &StoredRow| field(row, "cycle") == Some("0");
+        Ok((rows.len() == 1 && rows.iter().all(is_initial)).then_some(()))
     })
     .await
 }
 
-pub(crate) async fn holds_key(on: (&Fixture, &Page), store: StoreId, key: &str) -> Result<()> {
-    held(on, store, &format!("the data of {key:?}"), |row| {
+pub(crate) async fn wait_for_key(env: (&Fixture, &Page), store: StoreId, key: &str) -> Result<()> {
+    wait_for_row(env, store, &format!("the data of {key:?}"), |row| {
         row.table == "data" && field(row, "key") == Some(key)
     })
     .await
     .map(drop)
 }
 
-pub(crate) fn at(store: StoreId) -> Selector {
+pub(crate) fn store_selector(store: StoreId) -> Selector {
     by("store").with("store", &store.get().to_string())
 }
 
 /// Clicks an entry in a store's menu, like a user.
-pub(crate) async fn choose(page: &Page, store: StoreId, item: &str) -> Result<()> {
-    page.open_menu(&at(store), &store.to_string()).await?;
+pub(crate) async fn click_store_menu(page: &Page, store: StoreId, item: &str) -> Result<()> {
+    page.open_menu(&store_selector(store), &store.to_string())
+        .await?;
     page.click(&by(item)).await
 }
 
-/// Splits the region that is shown at a key, through its menu. Returns the new region.
-pub(crate) async fn split(page: &Page, key: &str) -> Result<RegionId> {
+/// Splits the shown region at a key, through its menu. Returns the new region.
+pub(crate) async fn split_region(page: &Page, key: &str) -> Result<RegionId> {
     let before = page.frame().await?.regions.len();
     page.click(&by("region-menu")).await?;
     page.click(&by("menu-split")).await?;
     page.fill(&by("split-key"), key).await?;
     page.click(&by("split-apply")).await?;
     page.frame_with("there is one more region", |frame| {
-        let starts = |one: &&types::frame::RegionFrame| one.region.start == key.as_bytes();
-        let new = frame.regions.iter().find(starts)?;
+        let starts_at_key =
+            |entry: &&types::frame::RegionFrame| entry.region.start == key.as_bytes();
+        let new = frame.regions.iter().find(starts_at_key)?;
         (frame.regions.len() == before + 1).then_some(new.region.id)
     })
     .await
 }
 
 /// Shows a region by a click in the key space.
-pub(crate) async fn show(page: &Page, region: RegionId) -> Result<()> {
+pub(crate) async fn show_region(page: &Page, region: RegionId) -> Result<()> {
     let segment = by("region").with("region", &region.get().to_string());
     page.click(&segment).await?;
     page.frame_with("the chosen region is shown", |frame| {
@@ -185,20 +195,20 @@ pub(crate) async fn show(page: &Page, region: RegionId) -> Result<()> {
     .await
 }
 
-/// The bench, which knows the name of the cluster, and the page.
-pub(crate) type On<'a> = (&'a Fixture, &'a Page);
+/// The fixture, which provides the cluster name, and the page.
+pub(crate) type TestEnv<'a> = (&'a Fixture, &'a Page);
 
 /// Waits for a leader of the shown region that has a running follower in the latest term. This
 /// excludes a stale leader behind a partition.
-pub(crate) async fn settled(page: &Page) -> Result<StoreFrame> {
-    page.frame_with("the region has a leader that is followed", |frame| {
+pub(crate) async fn stable_leader(page: &Page) -> Result<StoreFrame> {
+    page.frame_with("the region has a stable leader", |frame| {
         let members = || frame.stores.iter().filter(|store| store.peer.is_some());
-        let newest = members().map(|store| store.term).max()?;
+        let newest = running_members().map(|store| store.term).max()?;
         let is_up = |store: &&StoreFrame| store.life == ProcessStatus::Up && store.term == newest;
-        let leads = |store: &&StoreFrame| is_up(store) && store.role == Role::Leader;
-        let leader = members().find(leads)?;
+        let is_leader = |store: &&StoreFrame| is_up(store) && store.role == Role::Leader;
+        let leader = running_members().find(is_leader)?;
         let follows = |store: &StoreFrame| store.leader == Some(leader.id);
-        let mut others = members().filter(|store| store.id != leader.id);
+        let mut others = running_members().filter(|store| store.id != leader.id);
         let is_followed = others.any(|store| is_up(&store) && follows(store));
         is_followed.then(|| leader.clone())
     })
@@ -207,15 +217,16 @@ pub(crate) async fn settled(page: &Page) -> Result<StoreFrame> {
 
 /// The running stores with a peer of the shown region, except those in `not`. Unresponsive stores
 /// count as running.
-pub(crate) async fn members(page: &Page, not: &[StoreId]) -> Result<Vec<StoreId>> {
+pub(crate) async fn running_members(page: &Page, excluded: &[StoreId]) -> Result<Vec<StoreId>> {
     let frame = page.frame().await?;
-    let lives = |store: &StoreFrame| matches!(store.life, ProcessStatus::Up | ProcessStatus::Late);
-    let runs = |store: &&StoreFrame| lives(store) && store.peer.is_some();
-    let ids = frame.stores.iter().filter(runs).map(|store| store.id);
-    Ok(ids.filter(|store| !not.contains(store)).collect())
+    let is_running =
+        |store: &StoreFrame| matches!(store.life, ProcessStatus::Up | ProcessStatus::Late);
+    let is_member = |store: &&StoreFrame| is_running(store) && store.peer.is_some();
+    let ids = frame.stores.iter().filter(is_member).map(|store| store.id);
+    Ok(ids.filter(|store| !excluded.contains(store)).collect())
 }
 
-/// The store with the lowest id that has no peer of the region that is shown.
+/// The store with the lowest id that has no peer of the shown region.
 pub(crate) async fn store_without_peer(page: &Page) -> Result<StoreId> {
     page.frame_with("a store has no peer", |frame| {
         let mut stores = frame.stores.iter();
@@ -233,73 +244,82 @@ pub(crate) async fn peer_on(page: &Page, store: StoreId) -> Result<PeerId> {
 }
 
 /// Reads a numeric field of a row.
-pub(crate) fn number(row: &StoredRow, name: &str) -> u64 {
+pub(crate) fn numeric_field(row: &StoredRow, name: &str) -> u64 {
     let text = field(row, name).unwrap_or_default();
     text.parse().unwrap_or_default()
 }
 
 /// Waits until the disk of `store` has a row of the region in `table` for which `fits` is true.
-pub(crate) async fn region_row(
-    on: On<'_>,
+pub(crate) async fn wait_for_region_row(
+    env: TestEnv<'_>,
     store: StoreId,
     table: &str,
     what: &str,
-    fits: impl Fn(&StoredRow) -> bool,
+    predicate: impl Fn(&StoredRow) -> bool,
 ) -> Result<StoredRow> {
-    let region = on.1.frame().await?.region.id;
-    held(on, store, what, |row| {
-        row.table == table && row.key == json!([region.get()]) && fits(row)
+    let region = env.1.frame().await?.region.id;
+    wait_for_row(env, store, what, |row| {
+        row.table == table && row.key == json!([region.get()]) && predicate(row)
     })
     .await
 }
 
 /// Waits until both the disk of `store` and the page show a term later than `term`. Until then, the
 /// page may still show the old leader. Returns the store's vote in that term.
-pub(crate) async fn later_term(on: On<'_>, store: StoreId, term: u64) -> Result<PeerId> {
+pub(crate) async fn wait_for_term_after(
+    env: TestEnv<'_>,
+    store: StoreId,
+    term: u64,
+) -> Result<PeerId> {
     let what = format!("a term after {term}");
-    let row = region_row(on, store, "raft_local_state", &what, |row| {
-        number(row, "hard_state.term") > term
+    let row = wait_for_region_row(env, store, "raft_local_state", &what, |row| {
+        numeric_field(row, "hard_state.term") > term
     })
     .await?;
-    on.1.frame_with("the page shows the later term", |frame| {
-        let mut stores = frame.stores.iter();
-        let is_later = stores.any(|one| one.id == store && one.term.get() > term);
-        is_later.then_some(())
-    })
-    .await?;
-    Ok(PeerId::new(number(&row, "hard_state.vote")))
+    env.1
+        .frame_with("the page shows the later term", |frame| {
+            let mut stores = frame.stores.iter();
+            let is_later = stores.any(|other| other.id == store && other.term.get() > term);
+            is_later.then_some(())
+        })
+        .await?;
+    Ok(PeerId::new(numeric_field(&row, "hard_state.vote")))
 }
 
 /// Waits until the log on the disk of `store` is truncated at `index` or later.
-pub(crate) async fn truncated_at(on: On<'_>, store: StoreId, index: u64) -> Result<()> {
-    let what = format!("a log that is truncated at {index} or later");
-    let row = region_row(on, store, "raft_apply_state", &what, |row| {
-        number(row, "truncated_state.index") >= index
+pub(crate) async fn wait_for_truncation(
+    env: TestEnv<'_>,
+    store: StoreId,
+    index: u64,
+) -> Result<()> {
+    let what = format!("a log truncated at {index} or later");
+    let row = wait_for_region_row(env, store, "raft_apply_state", &what, |row| {
+        numeric_field(row, "truncated_state.index") >= index
     });
     row.await.map(drop)
 }
 
 /// Waits until the region's row on the disk of `store` has a peer on `member`, or has none.
-pub(crate) async fn says_peer(
-    on: On<'_>,
+pub(crate) async fn wait_for_membership(
+    env: TestEnv<'_>,
     store: StoreId,
     member: StoreId,
-    wanted: bool,
+    expected: bool,
 ) -> Result<()> {
     let end = format!(" on {member}");
-    let what = format!("a region with a peer on {member}: {wanted}");
-    region_row(on, store, "region_local_state", &what, |row| {
+    let what = format!("a region with a peer on {member}: {expected}");
+    wait_for_region_row(env, store, "region_local_state", &what, |row| {
         let peers = field(row, "region.peers").unwrap_or_default();
-        peers.split(", ").any(|peer| peer.ends_with(&end)) == wanted
+        peers.split(", ").any(|peer| peer.ends_with(&end)) == expected
     })
     .await
     .map(drop)
 }
 
-/// Whether `store` is selected.
-async fn is_selected(page: &Page, store: StoreId) -> Result<()> {
+/// Waits until the inspector shows `store`.
+async fn wait_for_selection(page: &Page, store: StoreId) -> Result<()> {
     let number = store.get().to_string();
-    page.data_is(&by("inspector"), "store", &number).await
+    page.wait_for_data(&by("inspector"), "store", &number).await
 }
 
 /// Presses keys while no text field has the focus.
@@ -310,7 +330,7 @@ pub(crate) async fn press(page: &Page, keys: &str) -> Result<()> {
 }
 
 /// Selects a store with its digit key, because two clicks on one store would be a double click.
-pub(crate) async fn select(page: &Page, store: StoreId) -> Result<()> {
+pub(crate) async fn select_store(page: &Page, store: StoreId) -> Result<()> {
     press(page, &store.get().to_string()).await?;
-    is_selected(page, store).await
+    wait_for_selection(page, store).await
 }

@@ -5,30 +5,30 @@ use serde_json::json;
 use tests::harness::{Options, Page, SIMULATED, TIMEOUT, by, run_parallel, until};
 use types::frame::ProcessStatus;
 
-use crate::recording::downloaded;
+use crate::recording::wait_for_download;
 
 /// Chooses a file with the text `a[0]`.
-const CHOOSE: &str = "const field = document.querySelector('[data-testid=own-log-file]');
+const CHOOSE_FILE: &str = "const field = document.querySelector('[data-testid=own-log-file]');
     const files = new DataTransfer();
     files.items.add(new File([a[0]], 'mine.toml'));
     field.files = files.files;
     field.dispatchEvent(new Event('change', { bubbles: true }));
     return true;";
 
-pub(crate) async fn choose(page: &Page, text: &str) -> Result<()> {
+pub(crate) async fn open_scenario(page: &Page, text: &str) -> Result<()> {
     page.click(&by("cluster-menu")).await?;
     page.click(&by("own-log-open")).await?;
     page.find(&by("own-log-file")).await?;
-    let _: bool = page.task(CHOOSE, &[json!(text)]).await?;
+    let _: bool = page.task(CHOOSE_FILE, &[json!(text)]).await?;
     Ok(())
 }
 
 #[tokio::test]
 async fn run_round_trips_through_scenario_file() -> Result<()> {
     run_parallel(|bench| async move {
-        let folder = tempfile::tempdir()?;
+        let dir = tempfile::tempdir()?;
         let options = Options {
-            downloads: Some(folder.path().to_owned()),
+            downloads: Some(dir.path().to_owned()),
             ..Options::default()
         };
         let page = Page::new(bench.browser(&options).await?, &bench.page_url(SIMULATED));
@@ -38,31 +38,31 @@ async fn run_round_trips_through_scenario_file() -> Result<()> {
         page.wait_for_state(first, &ProcessStatus::Crashed).await?;
         page.click(&by("share-open")).await?;
         page.click(&by("share-scenario")).await?;
-        let text = std::fs::read_to_string(downloaded(folder.path()).await?)?;
+        let text = std::fs::read_to_string(wait_for_download(dir.path()).await?)?;
         ensure!(text.contains(&format!("\"crash {first}\"")), "{text}");
 
         page.open().await?;
-        choose(&page, &text).await?;
-        page.data_is(&by("past"), "moving", "false").await?;
+        open_scenario(&page, &text).await?;
+        page.wait_for_data(&by("past"), "moving", "false").await?;
         let crashed = by("store").with("store", &first.get().to_string());
-        page.data_is(&crashed, "life", "crashed").await?;
+        page.wait_for_data(&crashed, "life", "crashed").await?;
         page.click(&by("past-live")).await?;
         // An invalid file is rejected with a line number, and the cluster keeps running.
-        choose(&page, "before = [\"crush S1\"]").await?;
+        open_scenario(&page, "before = [\"crush S1\"]").await?;
         let reason = page.text(&by("notice")).await?;
         ensure!(
             reason.contains("line 1") && reason.contains("crush"),
             "{reason}"
         );
         // A long run can be canceled, and others still open afterward.
-        choose(
+        open_scenario(
             &page,
             "before = [\"run 3600 s\", \"run 3600 s\", \"run 3600 s\"]",
         )
         .await?;
         page.click(&by("job-cancel")).await?;
-        choose(&page, &text).await?;
-        page.data_is(&crashed, "life", "crashed").await?;
+        open_scenario(&page, &text).await?;
+        page.wait_for_data(&crashed, "life", "crashed").await?;
         page.click(&by("past-live")).await?;
         page.leader().await.map(drop)
     })
@@ -74,7 +74,7 @@ async fn lesson_file_opens_in_own_cluster() -> Result<()> {
     run_parallel(|bench| async move {
         let page = bench.page("").await?;
         let lesson = include_str!("../../www/scenarios/lessons/three-of-five.toml");
-        choose(
+        open_scenario(
             &page,
             &lesson.replace("Three of five", "Mine: three of five"),
         )
@@ -91,7 +91,7 @@ async fn lesson_file_opens_in_own_cluster() -> Result<()> {
 }
 
 /// The position and the schedule of the run that demonstrates a bug.
-async fn shown(page: &Page) -> Result<(u64, u64)> {
+async fn read_position_and_seed(page: &Page) -> Result<(u64, u64)> {
     let script = "const of = (id) => document.querySelector(`[data-testid=${id}]`)?.dataset;
         return [Number(of('past')?.now ?? 0), Number(of('shown-bug')?.seed ?? 0)];";
     page.script(script, &[]).await
@@ -102,16 +102,16 @@ async fn bug_link_opens_before_violation_and_finds_more_schedules() -> Result<()
     run_parallel(|bench| async move {
         let page = bench.page("&bug=snapshot_keeps_the_old_log").await?;
         page.find(&by("shown-bug")).await?;
-        page.data_is(&by("past"), "moving", "false").await?;
-        let (before, first) = shown(&page).await?;
+        page.wait_for_data(&by("past"), "moving", "false").await?;
+        let (before, first) = read_position_and_seed(&page).await?;
         page.click(&by("transport-play")).await?;
         until("the run resumes", TIMEOUT, || async {
-            Ok((shown(&page).await?.0 > before).then_some(()))
+            Ok((read_position_and_seed(&page).await?.0 > before).then_some(()))
         })
         .await?;
         page.click(&by("bug-schedule")).await?;
         until("another schedule is shown", TIMEOUT * 3, || async {
-            let (_, seed) = shown(&page).await?;
+            let (_, seed) = read_position_and_seed(&page).await?;
             Ok((seed > first).then_some(()))
         })
         .await?;
@@ -128,12 +128,18 @@ async fn bug_panel_seeks_to_violation_and_marks_store() -> Result<()> {
     run_parallel(|bench| async move {
         let page = bench.page("&bug=half_commits").await?;
         page.find(&by("shown-bug")).await?;
-        page.data_is(&by("past"), "moving", "false").await?;
+        page.wait_for_data(&by("past"), "moving", "false").await?;
         let marked = by("store").with("mark", "is-broken");
-        ensure!(!page.shows(&marked).await?, "nothing has happened yet");
+        ensure!(
+            !page.is_visible(&marked).await?,
+            "a store is marked before the violation"
+        );
         page.click(&by("verdict-show")).await?;
         page.find(&marked).await?;
-        ensure!(!page.shows(&by("verdict-show")).await?, "it is shown");
+        ensure!(
+            !page.is_visible(&by("verdict-show")).await?,
+            "the button remains"
+        );
         Ok(())
     })
     .await

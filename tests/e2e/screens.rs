@@ -13,10 +13,10 @@ use types::{
 };
 
 use crate::{
-    own_log::{DROP, FREE_TEXT, REPLACED},
-    own_raft::says,
-    rows::{press, settled},
-    scenarios::choose,
+    own_log::{DROP_LOG, FREE_TEXT_LOG, REPLACED_ENTRY_LOG},
+    own_raft::wait_for_text,
+    rows::{press, stable_leader},
+    scenarios::open_scenario,
 };
 
 const ESCAPE: &str = "\u{e00c}";
@@ -33,18 +33,19 @@ const SIZES: [(u32, u32); 6] = [
     (390, 844),
 ];
 /// The smallest text size in pixels, and the smallest one in the presenter view.
-const TEXT: (u32, u32) = (12, 16);
+const MIN_FONT_PX: (u32, u32) = (12, 16);
 
-/// Lists the problems of the text on the page.
-const LAYOUT: &str = include_str!("layout.js");
-const THREE_FRAMES: &str = "for (let i = 0; i < 3; i++) await new Promise(requestAnimationFrame);
+/// Lists text that is too small, clipped or covered.
+const CHECK_LAYOUT: &str = include_str!("layout.js");
+const WAIT_THREE_FRAMES: &str = "
+    for (let i = 0; i < 3; i++) await new Promise(requestAnimationFrame);
     return null;";
 /// Runs axe-core on the matching parts of the page: first all rules, then the color rules in the
 /// other theme.
-const FAULTS: &str = "
+const RUN_AXE: &str = "
     const context = a[0] === 'html' ? document : { include: [[a[0]]] };
     const root = document.documentElement;
-    const faults = new Set();
+    const issues = new Set();
     for (const [theme, runOnly] of [['light'], ['dark', ['color-contrast']]]) {
         root.dataset.theme = theme;
         const options = { resultTypes: ['violations'], preload: false, iframes: false };
@@ -52,56 +53,117 @@ const FAULTS: &str = "
         const { violations } = await axe.run(context, options);
         for (const { id, nodes } of violations) {
             for (const { target, failureSummary } of nodes) {
-                faults.add(`${id} (${theme}): ${target.join(' ')}: ${failureSummary}`);
+                issues.add(`${id} (${theme}): ${target.join(' ')}: ${failureSummary}`);
             }
         }
     }
     root.dataset.theme = 'light';
-    return [...faults];";
+    return [...issues];";
 /// Disables animations, so that axe-core does not check colors and positions mid-transition.
-const STILL: &str = "const style = document.createElement('style');
+const DISABLE_ANIMATIONS: &str = "const style = document.createElement('style');
     style.textContent = `*, *::before, *::after {
         transition: none !important; animation-duration: 0s !important;
     }`;
     document.head.append(style);";
 
 /// Slow messages, so that there is always one to select.
-const SLOW: &str = "&theme=light&latency_ms_min=60&latency_ms_max=90";
+const SLOW_NETWORK: &str = "&theme=light&latency_ms_min=60&latency_ms_max=90";
 
 pub(crate) async fn resize(page: &Page, size: (u32, u32)) -> Result<()> {
-    emulate(page, size, true).await
+    emulate_viewport(page, size, true).await
 }
 
 /// Emulates a viewport size. Skipping the window resize is faster, but clicks can then miss.
-async fn emulate(page: &Page, (width, height): (u32, u32), with_window: bool) -> Result<()> {
+async fn emulate_viewport(
+    page: &Page,
+    (width, height): (u32, u32),
+    with_window: bool,
+) -> Result<()> {
     let metrics = json!({
         "width": width, "height": height, "deviceScaleFactor": 1, "mobile": width < 720,
         "dontSetVisibleSize": !with_window,
     });
     let driver = &page.session.driver;
-    let order = "Emulation.setDeviceMetricsOverride";
-    driver.cdp().send_raw(order, metrics).await?;
+    let method = "Emulation.setDeviceMetricsOverride";
+    driver.cdp().send_raw(method, metrics).await?;
     Ok(())
 }
 
-/// Lists text layout problems, given a minimum font size of `least` pixels. The stage adapts to a
-/// resize a frame later, so only problems that persist are reported.
-async fn layout_faults(page: &Page, least: u32) -> Result<Vec<String>> {
-    let least = [json!(least)];
-    let found: Vec<String> = page.script(LAYOUT, &least).await?;
+/// Lists text layout issues. The stage adapts to a resize a frame later, so only issues that
+/// persist are reported.
+async fn find_layout_issues(page: &Page, min_font_px: u32) -> Result<Vec<String>> {
+    let min_font_px = [json!(min_font_px)];
+    let found: Vec<String> = page.script(CHECK_LAYOUT, &min_font_px).await?;
     if found.is_empty() {
         return Ok(found);
     }
-    page.task::<Value>(THREE_FRAMES, &[]).await?;
-    page.script(LAYOUT, &least).await
+    page.task::<Value>(WAIT_THREE_FRAMES, &[]).await?;
+    page.script(CHECK_LAYOUT, &min_font_px).await
 }
 
-/// Visits each state of the page, and calls `look` with the state's name and a selector for its new
-/// content.
-async fn walk(page: &Page, mut look: impl AsyncFnMut(&str, &str) -> Result<()>) -> Result<()> {
+/// Opens each state of the page, and calls `visit` with the state's name and a selector for its
+/// new content.
+async fn visit_all_states(
+    page: &Page,
+    mut visit: impl AsyncFnMut(&str, &str) -> Result<()>,
+) -> Result<()> {
     page.leader().await?;
     page.put("apple", "red").await?;
-    look("start", "html").await?;
+    visit("start", "html").await?;
+    visit_inspector_tabs(page, &mut visit).await?;
+    for panel in ["dock-client", "dock-events", "dock-timeline"] {
+        page.click(&by(panel)).await?;
+        visit(panel, ".dock").await?;
+    }
+    page.click(&by("settings-open")).await?;
+    page.find(&by("dialog")).await?;
+    visit("settings", ".dialog").await?;
+    // The key space and the scheduler, with their menus.
+    page.click(&by("details")).await?;
+    press(page, ESCAPE).await?;
+    for menu in ["cluster-menu", "region-menu", "until-menu"] {
+        page.click(&by(menu)).await?;
+        page.find(&by("menu")).await?;
+        visit(menu, ".menu").await?;
+        press(page, ESCAPE).await?;
+    }
+    page.open_menu(&by("store").with("store", "1"), "S1")
+        .await?;
+    visit("store menu", ".menu").await?;
+    press(page, ESCAPE).await?;
+    press(page, "?").await?;
+    page.find(&by("dialog").with("dialog", "shortcuts")).await?;
+    visit("shortcuts", ".dialog").await?;
+    press(page, ESCAPE).await?;
+    press(page, "w").await?;
+    page.fill(&by("finder-text"), "find no region").await?;
+    page.find(&by("finder-found")).await?;
+    visit("finder", ".dialog").await?;
+    press(page, ESCAPE).await?;
+    page.click(&by("search-open")).await?;
+    page.find(&by("search")).await?;
+    visit("search", ".dialog").await?;
+    press(page, ESCAPE).await?;
+    visit_log_reports(page, &mut visit).await?;
+    for entry in ["menu-workload", "menu-new-cluster", "menu-reset"] {
+        page.click(&by("cluster-menu")).await?;
+        page.click(&by(entry)).await?;
+        page.find(&by("dialog")).await?;
+        visit(entry, ".dialog").await?;
+        press(page, ESCAPE).await?;
+    }
+    visit_fault_states(page, &mut visit).await?;
+    press(page, "f").await?;
+    page.find(&by("presenter")).await?;
+    visit("presenter", "html").await?;
+    press(page, ESCAPE).await?;
+    page.find(&by("inspector")).await.map(drop)
+}
+
+async fn visit_inspector_tabs(
+    page: &Page,
+    visit: &mut impl AsyncFnMut(&str, &str) -> Result<()>,
+) -> Result<()> {
     for tab in [
         "tab-store",
         "tab-log",
@@ -110,86 +172,44 @@ async fn walk(page: &Page, mut look: impl AsyncFnMut(&str, &str) -> Result<()>) 
         "tab-raft",
     ] {
         page.click(&by(tab)).await?;
-        let waits = "return document.querySelector('.in-wait') === null";
+        let is_loaded = "return document.querySelector('.in-wait') === null";
         until(format!("{tab} is shown"), TIMEOUT, || async {
-            Ok(page.script::<bool>(waits, &[]).await?.then_some(()))
+            Ok(page.script::<bool>(is_loaded, &[]).await?.then_some(()))
         })
         .await?;
-        look(tab, ".insp").await?;
+        visit(tab, ".insp").await?;
     }
-    for panel in ["dock-client", "dock-events", "dock-timeline"] {
-        page.click(&by(panel)).await?;
-        look(panel, ".dock").await?;
-    }
-    page.click(&by("settings-open")).await?;
-    page.find(&by("dialog")).await?;
-    look("settings", ".dialog").await?;
-    // The key space and the scheduler, with their menus.
-    page.click(&by("details")).await?;
-    press(page, ESCAPE).await?;
-    for menu in ["cluster-menu", "region-menu", "until-menu"] {
-        page.click(&by(menu)).await?;
-        page.find(&by("menu")).await?;
-        look(menu, ".menu").await?;
-        press(page, ESCAPE).await?;
-    }
-    page.open_menu(&by("store").with("store", "1"), "S1")
-        .await?;
-    look("store menu", ".menu").await?;
-    press(page, ESCAPE).await?;
-    press(page, "?").await?;
-    page.find(&by("dialog").with("dialog", "shortcuts")).await?;
-    look("shortcuts", ".dialog").await?;
-    press(page, ESCAPE).await?;
-    press(page, "w").await?;
-    page.fill(&by("finder-text"), "find no region").await?;
-    page.find(&by("finder-found")).await?;
-    look("finder", ".dialog").await?;
-    press(page, ESCAPE).await?;
-    page.click(&by("search-open")).await?;
-    page.find(&by("search")).await?;
-    look("search", ".dialog").await?;
-    press(page, ESCAPE).await?;
-    own_logs(page, &mut look).await?;
-    for entry in ["menu-workload", "menu-new-cluster", "menu-reset"] {
-        page.click(&by("cluster-menu")).await?;
-        page.click(&by(entry)).await?;
-        page.find(&by("dialog")).await?;
-        look(entry, ".dialog").await?;
-        press(page, ESCAPE).await?;
-    }
-    disturbed(page, &mut look).await?;
-    press(page, "f").await?;
-    page.find(&by("presenter")).await?;
-    look("presenter", "html").await?;
-    press(page, ESCAPE).await?;
-    page.find(&by("inspector")).await.map(drop)
+    Ok(())
 }
 
 /// Visits the reports for the example log, a log with entries, and a log that leads to the kit.
-async fn own_logs(page: &Page, look: &mut impl AsyncFnMut(&str, &str) -> Result<()>) -> Result<()> {
+async fn visit_log_reports(
+    page: &Page,
+    visit: &mut impl AsyncFnMut(&str, &str) -> Result<()>,
+) -> Result<()> {
     page.click(&by("cluster-menu")).await?;
     page.click(&by("own-log-open")).await?;
     page.click(&by("own-log-example")).await?;
     page.find(&by("own-log-report")).await?;
-    look("own log", ".dialog").await?;
-    let _: Value = page.task(DROP, &[json!(REPLACED)]).await?;
-    says(page, "own-log-proof", "S1").await?;
-    look("own log with entries", ".dialog").await?;
-    let _: Value = page.task(DROP, &[json!(FREE_TEXT)]).await?;
+    visit("own log", ".dialog").await?;
+    let _: Value = page.task(DROP_LOG, &[json!(REPLACED_ENTRY_LOG)]).await?;
+    wait_for_text(page, "own-log-proof", "S1").await?;
+    visit("own log with entries", ".dialog").await?;
+    let _: Value = page.task(DROP_LOG, &[json!(FREE_TEXT_LOG)]).await?;
     page.find(&by("own-log-own-raft")).await?;
-    look("own log without a verdict", ".dialog").await?;
+    visit("own log without a verdict", ".dialog").await?;
     press(page, ESCAPE).await
 }
 
-/// A held message, a partition and a crash.
-async fn disturbed(
+/// Visits the message menu, a partition, a membership change and a crash.
+async fn visit_fault_states(
     page: &Page,
-    look: &mut impl AsyncFnMut(&str, &str) -> Result<()>,
+    visit: &mut impl AsyncFnMut(&str, &str) -> Result<()>,
 ) -> Result<()> {
-    until("a message is there to pick", TIMEOUT, || async {
-        let travels = |frame: &Frame| (!frame.messages.is_empty()).then_some(());
-        page.frame_with("a message travels", travels).await?;
+    until("paused with a message in flight", TIMEOUT, || async {
+        let is_in_flight = |frame: &Frame| (!frame.messages.is_empty()).then_some(());
+        page.frame_with("a message is in flight", is_in_flight)
+            .await?;
         if page.pause().await?.messages.is_empty() {
             page.play().await?;
             return Ok(None);
@@ -199,84 +219,95 @@ async fn disturbed(
     .await?;
     press(page, "n").await?;
     page.find(&by("menu")).await?;
-    look("message menu", ".menu").await?;
+    visit("message menu", ".menu").await?;
     press(page, ESCAPE).await?;
     page.play().await?;
     for key in ["p", "1", "2"] {
         press(page, key).await?;
     }
     page.find(&by("partition-apply")).await?;
-    look("partition preview", ".stage").await?;
+    visit("partition preview", ".stage").await?;
     press(page, ENTER).await?;
     page.find(&by("island")).await?;
-    look("partition", ".stage").await?;
+    visit("partition", ".stage").await?;
     press(page, "h").await?;
-    joint(page, look).await?;
+    visit_joint_consensus(page, visit).await?;
     // Only three of the stores vote now.
-    let leader = settled(page).await?.id;
+    let leader = stable_leader(page).await?.id;
     page.crash(leader).await?;
     page.wait_for_state(leader, &ProcessStatus::Crashed).await?;
-    settled(page).await?;
-    look("crash", ".stage").await
+    stable_leader(page).await?;
+    visit("crash", ".stage").await
 }
 
-/// A change of several voters: the selection, then the joint configuration.
-async fn joint(page: &Page, look: &mut impl AsyncFnMut(&str, &str) -> Result<()>) -> Result<()> {
+/// Visits the voter selection, and then the joint configuration.
+async fn visit_joint_consensus(
+    page: &Page,
+    visit: &mut impl AsyncFnMut(&str, &str) -> Result<()>,
+) -> Result<()> {
     // Stores that come back from a partition can end the leader's term.
-    let is_calm = |frame: &Frame| {
-        let leader = frame.stores.iter().find(|one| one.role == Role::Leader)?;
-        let state = |one: &StoreFrame| (one.leader, one.term, one.applied);
-        let wanted = (Some(leader.id), leader.term, leader.last.index);
-        let mut others = frame.stores.iter().filter(|one| one.id != leader.id);
-        (frame.cut.is_empty() && others.all(|one| state(one) == wanted)).then_some(())
+    let is_converged = |frame: &Frame| {
+        let leader = frame
+            .stores
+            .iter()
+            .find(|store| store.role == Role::Leader)?;
+        let state = |store: &StoreFrame| (store.leader, store.term, store.applied);
+        let expected = (Some(leader.id), leader.term, leader.last.index);
+        let mut others = frame.stores.iter().filter(|store| store.id != leader.id);
+        (frame.cut.is_empty() && others.all(|store| state(store) == expected)).then_some(())
     };
-    page.frame_with("all follow one leader", is_calm).await?;
+    page.frame_with("all stores follow one leader", is_converged)
+        .await?;
     for key in ["j", "4", "5"] {
         press(page, key).await?;
     }
     page.find(&by("voters-apply")).await?;
-    look("choice of voters", ".stage").await?;
+    visit("choice of voters", ".stage").await?;
     press(page, ENTER).await?;
     page.find(&by("joint")).await?;
-    look("joint consensus", ".stage").await?;
+    visit("joint consensus", ".stage").await?;
     page.play().await
 }
 
 /// Injects axe-core and disables animations.
-async fn prepare(page: &Page) -> Result<()> {
+async fn inject_axe(page: &Page) -> Result<()> {
     if page.script("return 'axe' in window", &[]).await? {
         return Ok(());
     }
-    let file = std::env::var("E2E_AXE").context("E2E_AXE names no axe.min.js")?;
-    let axe = std::fs::read_to_string(&file).with_context(|| format!("no {file}"))?;
+    let file = std::env::var("E2E_AXE").context("E2E_AXE is not set")?;
+    let axe = std::fs::read_to_string(&file).with_context(|| format!("failed to read {file}"))?;
     let _: Value = page
         .script(&format!("{axe}; window.axe = axe;"), &[])
         .await?;
-    let _: Value = page.script(STILL, &[]).await?;
+    let _: Value = page.script(DISABLE_ANIMATIONS, &[]).await?;
     Ok(())
 }
 
 /// Checks the current state with axe-core and at every window size. Firefox is skipped, because its
 /// DOM is the same and it does not support every size.
-pub(crate) async fn check(page: &Page, kind: Kind, state: &str) -> Result<()> {
+pub(crate) async fn audit_page(page: &Page, kind: Kind, state: &str) -> Result<()> {
     if kind != Kind::Chromium {
         return Ok(());
     }
-    prepare(page).await?;
-    let mut faults: Vec<String> = page.task(FAULTS, &[json!("html")]).await?;
+    inject_axe(page).await?;
+    let mut issues: Vec<String> = page.task(RUN_AXE, &[json!("html")]).await?;
     // The default size comes last and stays in effect.
     for size in SIZES.into_iter().rev() {
-        emulate(page, size, size == SIZES[0]).await?;
-        let found = layout_faults(page, TEXT.0).await?;
+        emulate_viewport(page, size, size == SIZES[0]).await?;
+        let found = find_layout_issues(page, MIN_FONT_PX.0).await?;
         let (width, height) = size;
-        faults.extend(found.iter().map(|one| format!("{width}x{height}: {one}")));
+        issues.extend(
+            found
+                .iter()
+                .map(|issue| format!("{width}x{height}: {issue}")),
+        );
     }
-    ensure!(faults.is_empty(), "{state}:\n{}", faults.join("\n"));
+    ensure!(issues.is_empty(), "{state}:\n{}", issues.join("\n"));
     Ok(())
 }
 
 /// External runs and embeds: the test ID to wait for, and the URL parameters.
-const RUNS: [(&str, &str); 6] = [
+const EXTERNAL_RUNS: [(&str, &str); 6] = [
     ("scene", "&theme=light&scenario=figure-8"),
     ("guesses", "&theme=light&symptom=find%20no%20region"),
     ("compare", "&theme=light&bug=half_commits"),
@@ -291,65 +322,65 @@ const RUNS: [(&str, &str); 6] = [
 #[tokio::test]
 async fn axe_finds_no_issues_in_external_runs_and_embeds() -> Result<()> {
     run_parallel(|bench| async move {
-        let mut faults = Vec::new();
-        let first = bench.page(RUNS[0].1).await?;
-        for (state, address) in RUNS {
-            let page = Page::new(first.session.clone(), &bench.page_url(address));
+        let mut issues = Vec::new();
+        let first = bench.page(EXTERNAL_RUNS[0].1).await?;
+        for (state, query) in EXTERNAL_RUNS {
+            let page = Page::new(first.session.clone(), &bench.page_url(query));
             page.open().await?;
-            let opens = match state {
+            let opener = match state {
                 "guesses" => Some("finder-guess"),
                 "compare" => Some("bug-compare"),
                 "guide" => Some("finder-show"),
                 _ => None,
             };
-            if let Some(button) = opens {
+            if let Some(button) = opener {
                 page.click(&by(button)).await?;
             }
-            if !address.contains("embed") {
+            if !query.contains("embed") {
                 page.find(&by(state)).await?;
             }
-            prepare(&page).await?;
-            let found: Vec<String> = page.task(FAULTS, &[json!("html")]).await?;
-            faults.extend(found.into_iter().map(|fault| format!("{state}: {fault}")));
+            inject_axe(&page).await?;
+            let found: Vec<String> = page.task(RUN_AXE, &[json!("html")]).await?;
+            issues.extend(found.into_iter().map(|issue| format!("{state}: {issue}")));
         }
-        ensure!(faults.is_empty(), "{}", faults.join("\n"));
+        ensure!(issues.is_empty(), "{}", issues.join("\n"));
         Ok(())
     })
     .await
 }
 
 /// Checks that all text in the current state fits at these window sizes.
-async fn fits(
+async fn check_fit(
     page: &Page,
     state: &str,
     sizes: &[(u32, u32)],
-    wrong: &mut BTreeSet<String>,
+    issues: &mut BTreeSet<String>,
 ) -> Result<()> {
     for &size in sizes {
-        emulate(page, size, false).await?;
-        let drawn = "await new Promise((done) => setTimeout(done, 60));
+        emulate_viewport(page, size, false).await?;
+        let wait_for_paint = "await new Promise((done) => setTimeout(done, 60));
             await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));";
-        let _: Value = page.task(drawn, &[]).await?;
-        let least = if state == "presenter" && size == (1280, 720) {
-            TEXT.1
+        let _: Value = page.task(wait_for_paint, &[]).await?;
+        let min_font_px = if state == "presenter" && size == (1280, 720) {
+            MIN_FONT_PX.1
         } else {
-            TEXT.0
+            MIN_FONT_PX.0
         };
-        let found = layout_faults(page, least).await?;
+        let found = find_layout_issues(page, min_font_px).await?;
         let (width, height) = size;
-        let named = found
+        let labeled = found
             .into_iter()
-            .map(|one| format!("{width}x{height} {state}: {one}"));
-        wrong.extend(named);
+            .map(|issue| format!("{width}x{height} {state}: {issue}"));
+        issues.extend(labeled);
     }
     resize(page, SIZES[0]).await
 }
 
-fn none(wrong: BTreeSet<String>) -> Result<()> {
-    let list: Vec<String> = wrong.into_iter().collect();
+fn assert_no_issues(issues: BTreeSet<String>) -> Result<()> {
+    let list: Vec<String> = issues.into_iter().collect();
     ensure!(
         list.is_empty(),
-        "{} faults:\n{}",
+        "{} issues:\n{}",
         list.len(),
         list.join("\n")
     );
@@ -359,71 +390,71 @@ fn none(wrong: BTreeSet<String>) -> Result<()> {
 #[tokio::test]
 async fn all_states_pass_axe_and_fit_small_windows() -> Result<()> {
     run_parallel(|bench| async move {
-        let page = bench.page(SLOW).await?;
+        let page = bench.page(SLOW_NETWORK).await?;
         if bench.kind != Kind::Chromium {
-            // Only verify that each state is reachable. See `check`.
-            return walk(&page, async |_: &str, _: &str| Ok(())).await;
+            // Only verify that each state is reachable. See `audit_page`.
+            return visit_all_states(&page, async |_: &str, _: &str| Ok(())).await;
         }
-        prepare(&page).await?;
-        let mut wrong = BTreeSet::new();
-        let mut look = async |state: &str, part: &str| -> Result<()> {
-            let found: Vec<String> = page.task(FAULTS, &[json!(part)]).await?;
-            wrong.extend(found.into_iter().map(|fault| format!("{state}: {fault}")));
-            fits(&page, state, &[SIZES[2], SIZES[4], SIZES[5]], &mut wrong).await
+        inject_axe(&page).await?;
+        let mut issues = BTreeSet::new();
+        let mut visit = async |state: &str, selector: &str| -> Result<()> {
+            let found: Vec<String> = page.task(RUN_AXE, &[json!(selector)]).await?;
+            issues.extend(found.into_iter().map(|issue| format!("{state}: {issue}")));
+            check_fit(&page, state, &[SIZES[2], SIZES[4], SIZES[5]], &mut issues).await
         };
-        walk(&page, &mut look).await?;
+        visit_all_states(&page, &mut visit).await?;
         resize(&page, SIZES[5]).await?;
         for panel in ["timeline", "log", "inspect", "client", "events"] {
             page.click(&by(&format!("mobile-tab-{panel}"))).await?;
-            let part = if panel == "timeline" {
+            let selector = if panel == "timeline" {
                 "html"
             } else {
                 ".mo-panel"
             };
-            let found: Vec<String> = page.task(FAULTS, &[json!(part)]).await?;
-            wrong.extend(found.into_iter().map(|fault| format!("{panel}: {fault}")));
+            let found: Vec<String> = page.task(RUN_AXE, &[json!(selector)]).await?;
+            issues.extend(found.into_iter().map(|issue| format!("{panel}: {issue}")));
         }
-        none(wrong)
+        assert_no_issues(issues)
     })
     .await
 }
 
-async fn walk_fits(lang: &'static str, sizes: &'static [(u32, u32)]) -> Result<()> {
+async fn check_all_states_fit(lang: &'static str, sizes: &'static [(u32, u32)]) -> Result<()> {
     run_parallel(|bench| async move {
         if bench.kind != Kind::Chromium {
             return Ok(());
         }
-        let page = bench.page(&format!("{SLOW}&lang={lang}")).await?;
-        let _: Value = page.script(STILL, &[]).await?;
-        let mut wrong = BTreeSet::new();
-        walk(&page, async |state: &str, _: &str| {
-            fits(&page, state, sizes, &mut wrong).await
+        let page = bench.page(&format!("{SLOW_NETWORK}&lang={lang}")).await?;
+        let _: Value = page.script(DISABLE_ANIMATIONS, &[]).await?;
+        let mut issues = BTreeSet::new();
+        visit_all_states(&page, async |state: &str, _: &str| {
+            check_fit(&page, state, sizes, &mut issues).await
         })
         .await?;
-        none(wrong)
+        assert_no_issues(issues)
     })
     .await
 }
 
 #[tokio::test]
 async fn chinese_text_fits_small_windows() -> Result<()> {
-    walk_fits("zh", &[SIZES[3], SIZES[5]]).await
+    check_all_states_fit("zh", &[SIZES[3], SIZES[5]]).await
 }
 
 #[tokio::test]
-#[ignore = "further windows"]
+#[ignore = "slow: more window sizes"]
 async fn english_text_fits_other_windows() -> Result<()> {
-    walk_fits("en", &[SIZES[0], SIZES[1], SIZES[3]]).await
+    check_all_states_fit("en", &[SIZES[0], SIZES[1], SIZES[3]]).await
 }
 
 #[tokio::test]
-#[ignore = "further windows"]
+#[ignore = "slow: more window sizes"]
 async fn chinese_text_fits_other_windows() -> Result<()> {
-    walk_fits("zh", &[SIZES[2], SIZES[4]]).await
+    check_all_states_fit("zh", &[SIZES[2], SIZES[4]]).await
 }
 
 /// Scenarios with the longest labels, which the prepared scenes do not reach.
-const CROWDED: [(&str, &str); 3] = [
+const LONG_LABEL_SCENARIOS: [(&str, &str); 3] = [
     (
         "joint-pending",
         include_str!("../fixtures/joint-pending.toml"),
@@ -445,7 +476,7 @@ const SEEK: &str = "const lanes = document.getElementById('lanes');
     lanes.dispatchEvent(new MouseEvent('click', { bubbles: true, clientX }));";
 
 /// Waits until the page has drawn a moment of a recording later than `after`, and returns its time.
-async fn moment_after(page: &Page, after: u64) -> Result<u64> {
+async fn wait_for_moment_after(page: &Page, after: u64) -> Result<u64> {
     let script = "if (document.querySelector('.is-opening, .in-wait')) return 0;
         const bar = document.querySelector('[data-testid=past][data-moving=false]');
         return Number(bar?.dataset.now ?? 0);";
@@ -458,81 +489,81 @@ async fn moment_after(page: &Page, after: u64) -> Result<u64> {
 
 /// Checks the open scene at its key moment, halfway from there to its end, and at its end. Then
 /// closes the scene.
-async fn scene_fits(
+async fn check_scene_fits(
     page: &Page,
     scene: &str,
     sizes: &[(u32, u32)],
-    wrong: &mut BTreeSet<String>,
+    issues: &mut BTreeSet<String>,
 ) -> Result<()> {
-    let mut now = moment_after(page, 0).await?;
-    fits(page, scene, sizes, wrong).await?;
+    let mut now = wait_for_moment_after(page, 0).await?;
+    check_fit(page, scene, sizes, issues).await?;
     for fraction in [0.5, 1.0] {
         // The narrow layout of the last check may still be shown.
         page.find(&by("dock").inside("playhead")).await?;
         let _: Value = page.task(SEEK, &[json!(fraction)]).await?;
-        now = moment_after(page, now).await?;
-        fits(page, &format!("{scene} at {now} µs"), sizes, wrong).await?;
+        now = wait_for_moment_after(page, now).await?;
+        check_fit(page, &format!("{scene} at {now} µs"), sizes, issues).await?;
     }
     page.click(&by("past-live")).await?;
     until("the scene is closed", TIMEOUT, || async {
-        Ok((!page.shows(&by("past")).await?).then_some(()))
+        Ok((!page.is_visible(&by("past")).await?).then_some(()))
     })
     .await
 }
 
-async fn scenes_fit(lang: &'static str, sizes: &'static [(u32, u32)]) -> Result<()> {
+async fn check_all_scenes_fit(lang: &'static str, sizes: &'static [(u32, u32)]) -> Result<()> {
     run_parallel(|bench| async move {
         let page = bench.page(&format!("&lang={lang}")).await?;
         page.pause().await?;
         resize(&page, SIZES[0]).await?;
-        let _: Value = page.script(STILL, &[]).await?;
-        let mut wrong = BTreeSet::new();
+        let _: Value = page.script(DISABLE_ANIMATIONS, &[]).await?;
+        let mut issues = BTreeSet::new();
         for scene in SCENES {
             page.click(&by("cluster-menu")).await?;
             page.click(&by(&format!("scene-{scene}"))).await?;
-            scene_fits(&page, scene, sizes, &mut wrong).await?;
+            check_scene_fits(&page, scene, sizes, &mut issues).await?;
         }
-        for (scene, file) in CROWDED {
-            choose(&page, file).await?;
-            moment_after(&page, 0).await?;
+        for (scene, file) in LONG_LABEL_SCENARIOS {
+            open_scenario(&page, file).await?;
+            wait_for_moment_after(&page, 0).await?;
             page.click(&by("dock-client")).await?;
-            fits(&page, &format!("{scene}, client"), sizes, &mut wrong).await?;
+            check_fit(&page, &format!("{scene}, client"), sizes, &mut issues).await?;
             page.click(&by("dock-timeline")).await?;
             // The inspector showed the leader. S3 is the store that receives a snapshot.
             page.click(&by("store").with("store", "3")).await?;
-            page.data_is(&by("inspector"), "store", "3").await?;
-            scene_fits(&page, scene, sizes, &mut wrong).await?;
+            page.wait_for_data(&by("inspector"), "store", "3").await?;
+            check_scene_fits(&page, scene, sizes, &mut issues).await?;
         }
-        none(wrong)
+        assert_no_issues(issues)
     })
     .await
 }
 
 #[tokio::test]
 async fn scenes_fit_in_english() -> Result<()> {
-    scenes_fit("en", &[SIZES[0]]).await
+    check_all_scenes_fit("en", &[SIZES[0]]).await
 }
 
 #[tokio::test]
 async fn scenes_fit_in_chinese() -> Result<()> {
-    scenes_fit("zh", &[SIZES[0]]).await
+    check_all_scenes_fit("zh", &[SIZES[0]]).await
 }
 
 #[tokio::test]
-#[ignore = "further windows"]
+#[ignore = "slow: more window sizes"]
 async fn scenes_fit_small_windows_in_english() -> Result<()> {
-    scenes_fit("en", &[SIZES[2], SIZES[5]]).await
+    check_all_scenes_fit("en", &[SIZES[2], SIZES[5]]).await
 }
 
 #[tokio::test]
-#[ignore = "further windows"]
+#[ignore = "slow: more window sizes"]
 async fn scenes_fit_small_windows_in_chinese() -> Result<()> {
-    scenes_fit("zh", &[SIZES[2], SIZES[5]]).await
+    check_all_scenes_fit("zh", &[SIZES[2], SIZES[5]]).await
 }
 
 /// Lists the role bars and tick labels of the timeline that are in view, each with whether the
 /// screenshot `a[0]` has any pixel in its box that is much darker than the light background.
-const PAINTED: &str = "const image = new Image();
+const LIST_PAINTED_SHAPES: &str = "const image = new Image();
     image.src = `data:image/png;base64,${a[0]}`;
     await image.decode();
     const canvas = new OffscreenCanvas(innerWidth, innerHeight).getContext('2d');
@@ -565,9 +596,9 @@ async fn timeline_is_painted_after_switching_tabs() -> Result<()> {
             page.find(&by("client-key")).await?;
             page.click(&by("dock-timeline")).await?;
             page.find(&by("timeline")).await?;
-            page.task::<Value>(THREE_FRAMES, &[]).await?;
+            page.task::<Value>(WAIT_THREE_FRAMES, &[]).await?;
             let png = page.session.driver.screenshot_as_png_base64().await?;
-            let shapes: Vec<(String, bool)> = page.task(PAINTED, &[json!(png)]).await?;
+            let shapes: Vec<(String, bool)> = page.task(LIST_PAINTED_SHAPES, &[json!(png)]).await?;
             ensure!(shapes.len() > 5, "too few shapes in view: {shapes:?}");
             let blank: Vec<_> = shapes
                 .iter()

@@ -16,7 +16,7 @@ async fn isolated_leader_shows_no_new_region_and_no_replies() -> Result<()> {
         page.click(&card()).await?;
         let others = frame.stores.iter().map(|store| store.id);
         let others = others.filter(|store| *store != old).collect();
-        page.cut(&[vec![old], others]).await?;
+        page.partition(&[vec![old], others]).await?;
         page.frame_with("the others elect a leader", |frame| {
             let mut others = frame.stores.iter().filter(|store| store.id != old);
             others.any(|store| store.role == Role::Leader).then_some(())

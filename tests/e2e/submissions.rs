@@ -9,11 +9,11 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use tests::harness::{Fixture, Options, Page, TIMEOUT, by, run_parallel, until};
 
-use crate::{element::course, own_raft::says, screens};
+use crate::{element::open_course_page, own_raft::wait_for_text, screens};
 
-/// Replaces the embed by the element `a[0]`, and asks it for the lines `a[1]`. Returns what it says
-/// of its goal, with the link of that event; or the link that the last line asks for.
-const SOLVE: &str = "
+/// Replaces the embed with the element `a[0]`, and sends it the commands `a[1]`. Returns the link
+/// if the last command requests one. Otherwise, returns the outcome and link of the `goal` event.
+const SOLVE_EXERCISE: &str = "
     document.querySelector('raft-playground').outerHTML = a[0];
     const cluster = document.querySelector('raft-playground');
     const decided = new Promise((resolve) => cluster.addEventListener('goal', resolve));
@@ -26,8 +26,8 @@ const SOLVE: &str = "
     const { detail } = await decided;
     return { link: await detail.link(), reached: detail.reached, time: detail.time };";
 
-/// The page stalls after each message to a worker, as on a busy computer.
-const STALL: &str = "
+/// Blocks the page after each message to a worker, as on a busy computer.
+const STALL_AFTER_POST: &str = "
     const post = Worker.prototype.postMessage;
     Worker.prototype.postMessage = function (...all) {
         post.apply(this, all);
@@ -41,14 +41,14 @@ const LINK_AFTER_RESET: &str = "
     return await target.ask('link');";
 
 /// Fills the fields `a[0]`, and drops the files `a[1]`.
-const FILL: &str = "
+const FILL_FORM: &str = "
     for (const [id, text] of Object.entries(a[0])) document.getElementById(id).value = text;
     const dataTransfer = new DataTransfer();
     for (const [name, text] of Object.entries(a[1])) dataTransfer.items.add(new File([text], name));
     dispatchEvent(new DragEvent('drop', { dataTransfer, cancelable: true }));";
 
 /// The cells of the table, once it is complete.
-const ROWS: &str = "
+const READ_ROWS: &str = "
     const [result, error] = ['result', 'error'].map((id) => document.getElementById(id));
     if (!error.hidden) throw new Error(error.textContent);
     if (result.hidden || result.dataset.state !== 'done') return null;
@@ -56,35 +56,60 @@ const ROWS: &str = "
     return rows.map((row) => [...row.cells].map((cell) => cell.textContent.trim()));";
 
 #[derive(Debug, Deserialize)]
-struct Solved {
+struct Submission {
     link: String,
     reached: Option<bool>,
     /// In virtual seconds.
     time: Option<f64>,
 }
 
-async fn solve(page: &Page, element: &str, lines: &[&str]) -> Result<Solved> {
-    page.task(SOLVE, &[json!(element), json!(lines)]).await
+async fn solve(page: &Page, element: &str, lines: &[&str]) -> Result<Submission> {
+    page.task(SOLVE_EXERCISE, &[json!(element), json!(lines)])
+        .await
 }
 
-async fn open(bench: &Fixture, page: &Page, query: &str) -> Result<()> {
-    let url = format!("{}&{query}", crate::instructors::page_url(bench, 2));
+async fn open_checker(bench: &Fixture, page: &Page, query: &str) -> Result<()> {
+    let url = format!("{}&{query}", crate::instructors::snippet_url(bench, 2));
     page.session.driver.goto(url).await?;
     page.find(&by("check")).await.map(drop)
 }
 
-async fn fill(page: &Page, fields: Value, files: Value) -> Result<()> {
-    page.task::<Value>(FILL, &[fields, files]).await.map(drop)
+async fn fill_form(page: &Page, fields: Value, files: Value) -> Result<()> {
+    page.task::<Value>(FILL_FORM, &[fields, files])
+        .await
+        .map(drop)
 }
 
 /// Presses the button, and returns the cells of each row.
-async fn check(page: &Page, limit: Duration) -> Result<Vec<Vec<String>>> {
+async fn run_check(page: &Page, timeout: Duration) -> Result<Vec<Vec<String>>> {
     page.click(&by("check")).await?;
-    until("all links are checked", limit, || page.script(ROWS, &[])).await
+    until("all links are checked", timeout, || {
+        page.script(READ_ROWS, &[])
+    })
+    .await
 }
 
-fn column(rows: &[Vec<String>], nth: usize) -> Vec<&str> {
-    rows.iter().map(|cells| cells[nth].as_str()).collect()
+fn column(rows: &[Vec<String>], index: usize) -> Vec<&str> {
+    rows.iter().map(|cells| cells[index].as_str()).collect()
+}
+
+/// Copies the result table, and then opens the run of the first submission.
+async fn check_copy_and_open(page: &Page) -> Result<()> {
+    let stub = "navigator.clipboard.writeText = async (text) => { window.copied = text; };";
+    page.script::<Value>(stub, &[]).await?;
+    page.click(&by("copy")).await?;
+    let copied: String = page.script("return window.copied", &[]).await?;
+    ensure!(copied.contains("\n'=Cut\tNot checked\t\t"), "{copied}");
+
+    let use_same_tab = "document.querySelector('[data-testid=open]').target = '_self'";
+    page.script::<Value>(use_same_tab, &[]).await?;
+    page.click(&by("open")).await?;
+    page.find(&by("past")).await?;
+    for store in ["1", "4"] {
+        let leader = by("store").with("store", store).with("role", "leader");
+        page.find(&leader).await?;
+    }
+    Ok(())
 }
 
 #[tokio::test]
@@ -92,28 +117,29 @@ async fn exercise_is_solved_submitted_and_checked() -> Result<()> {
     const FILE: &str = include_str!("../../www/examples/week5.toml");
     const CUT: &str = "partition S1 S2 | S3 S4 S5";
     run_parallel(|bench| async move {
-        let (_outer, page) = course(&bench, "<raft-playground>", &Options::default()).await?;
+        let (_outer, page) =
+            open_course_page(&bench, "<raft-playground>", &Options::default()).await?;
         let file = bench.server.url("/examples/week5.toml");
         let element = format!("<raft-playground scenario=\"{file}\"></raft-playground>");
         let lines = [CUT, "pause", "step", "wait", "campaign S4", "play"];
         let ada = solve(&page, &element, &lines).await?;
         let bob = solve(&page, &element, &["campaign S2", "leads(S2)", "link"]).await?;
-        // She has changed the element in her browser.
-        let free = element.replace("scenario", "allow='pause partition campaign' scenario");
-        let eve = solve(&page, &free, &["pause S2", CUT, "campaign S4"]).await?;
+        // Eve has edited the element in her browser to allow more commands.
+        let tampered = element.replace("scenario", "allow='pause partition campaign' scenario");
+        let eve = solve(&page, &tampered, &["pause S2", CUT, "campaign S4"]).await?;
         ensure!((ada.reached, eve.reached) == (Some(true), Some(true)));
 
-        open(&bench, &page, "hooks=1&lang=en").await?;
+        open_checker(&bench, &page, "hooks=1&lang=en").await?;
         let (good, cut) = (&ada.link, &ada.link[..100]);
         let (bob, eve) = (&bob.link, &eve.link);
         let list = format!("Ada\t{good}\nBob\t{bob}\nEve\t{eve}\n=Cut\t{cut}\nCopy\t{good}");
-        fill(&page, json!({ "list": list, "embed": element }), json!({})).await?;
+        fill_form(&page, json!({ "list": list, "embed": element }), json!({})).await?;
         page.click(&by("check")).await?;
-        says(&page, "error", "Choose that file").await?;
-        screens::check(&page, bench.kind, "the list of submissions").await?;
-        fill(&page, json!({}), json!({ "week5.toml": FILE })).await?;
-        says(&page, "file-name", "week5.toml").await?;
-        let rows = check(&page, TIMEOUT).await?;
+        wait_for_text(&page, "error", "Choose that file").await?;
+        screens::audit_page(&page, bench.kind, "the list of submissions").await?;
+        fill_form(&page, json!({}), json!({ "week5.toml": FILE })).await?;
+        wait_for_text(&page, "file-name", "week5.toml").await?;
+        let rows = run_check(&page, TIMEOUT).await?;
         let verdicts = [
             "Reached",
             "Not reached",
@@ -124,32 +150,19 @@ async fn exercise_is_solved_submitted_and_checked() -> Result<()> {
         ensure!(column(&rows, 1) == verdicts, "{rows:?}");
         let at: f64 = rows[0][2].trim_end_matches(" s").parse()?;
         ensure!(ada.time.is_some_and(|time| at <= time), "{rows:?} {ada:?}");
-        for (nth, words) in [(0, "as Copy"), (1, "without leads(S1)"), (2, "pause S2")] {
-            ensure!(rows[nth][3].contains(words), "{rows:?}");
+        for (index, text) in [(0, "as Copy"), (1, "without leads(S1)"), (2, "pause S2")] {
+            ensure!(rows[index][3].contains(text), "{rows:?}");
         }
         ensure!(page.text(&by("summary")).await? == "2 of 5 reached the goal, 1 not checked");
-        screens::check(&page, bench.kind, "checked submissions").await?;
+        screens::audit_page(&page, bench.kind, "checked submissions").await?;
 
-        let listen = "navigator.clipboard.writeText = async (text) => { window.copied = text; };";
-        page.script::<Value>(listen, &[]).await?;
-        page.click(&by("copy")).await?;
-        let copied: String = page.script("return window.copied", &[]).await?;
-        ensure!(copied.contains("\n'=Cut\tNot checked\t\t"), "{copied}");
-
-        let here = "document.querySelector('[data-testid=open]').target = '_self'";
-        page.script::<Value>(here, &[]).await?;
-        page.click(&by("open")).await?;
-        page.find(&by("past")).await?;
-        for store in ["1", "4"] {
-            let leader = by("store").with("store", store).with("role", "leader");
-            page.find(&leader).await?;
-        }
+        check_copy_and_open(&page).await?;
 
         page.session
             .driver
             .goto(bench.page_url("&lesson=who-leads"))
             .await?;
-        page.opened().await?;
+        page.wait_until_open().await?;
         page.click(&by("lessons-open")).await?;
         page.click(&by("submissions")).await?;
         page.find(&by("check")).await.map(drop)
@@ -158,7 +171,7 @@ async fn exercise_is_solved_submitted_and_checked() -> Result<()> {
 }
 
 /// Faults that decide which writes reach a disk.
-const FAULTS: [&str; 19] = [
+const DISK_FAULT_COMMANDS: [&str; 19] = [
     "speed 10",
     "workload per_second = 50",
     "leaders = 1",
@@ -180,11 +193,12 @@ const FAULTS: [&str; 19] = [
     "link",
 ];
 
-/// The check has a host of its own, which must do what the worker of an embed does.
+/// The checker has its own host, which must behave exactly like an embed's worker.
 #[tokio::test]
-async fn honest_links_of_all_kinds_are_runs_of_their_exercise() -> Result<()> {
+async fn honest_links_match_their_exercise() -> Result<()> {
     run_parallel(|bench| async move {
-        let (_outer, page) = course(&bench, "<raft-playground>", &Options::default()).await?;
+        let (_outer, page) =
+            open_course_page(&bench, "<raft-playground>", &Options::default()).await?;
         let after = ["speed 1", "leads(S5)", "run 500 ms", "link"];
         let stepped = [
             "step",
@@ -207,7 +221,7 @@ async fn honest_links_of_all_kinds_are_runs_of_their_exercise() -> Result<()> {
         ]
         .concat();
         let exercises: [(&str, &[&str]); 5] = [
-            ("seed=3", &FAULTS),
+            ("seed=3", &DISK_FAULT_COMMANDS),
             ("scenario=figure-8 allow=none", &after),
             ("scenario=figure-8 allow=none at=0.5 paused", &stepped),
             ("stores=3 allow=crash", &back),
@@ -230,16 +244,16 @@ async fn honest_links_of_all_kinds_are_runs_of_their_exercise() -> Result<()> {
         page.task::<Value>(AWAIT_READY, &[]).await?;
         page.session.driver.enter_frame(0).await?;
         page.click(&by("do-reset")).await?;
-        page.script::<Value>(STALL, &[]).await?;
+        page.script::<Value>(STALL_AFTER_POST, &[]).await?;
         page.click(&by("confirm-yes")).await?;
         page.session.driver.enter_default_frame().await?;
         let link = page.task(LINK_AFTER_RESET, &[]).await?;
         links.push((element.to_owned(), link));
-        open(&bench, &page, "lang=en").await?;
+        open_checker(&bench, &page, "lang=en").await?;
         for (embed, list) in links {
             let fields = json!({ "list": list, "embed": embed, "goal": "regions = 99" });
-            fill(&page, fields, json!({})).await?;
-            let rows = check(&page, TIMEOUT).await?;
+            fill_form(&page, fields, json!({})).await?;
+            let rows = run_check(&page, TIMEOUT).await?;
             ensure!(column(&rows, 1) == ["Not reached"], "{embed}: {rows:?}");
             page.click(&by("change")).await?;
         }
@@ -248,40 +262,42 @@ async fn honest_links_of_all_kinds_are_runs_of_their_exercise() -> Result<()> {
     .await
 }
 
-/// Five stores and a scheduler. No run reaches the goal, so each one is judged to its end.
-const WEEK: &str = "settings = { scheduler = 'on' }
+/// Five stores and a scheduler. No run reaches the goal, so each one is checked to its end.
+const EXERCISE_PREFIX: &str = "settings = { scheduler = 'on' }
     goal = 'leads(S3, term >= 99); always up(S5)'
     allow = 'crash restart client bugs'
     before = ['campaign S1', 'leads(S1)'";
 
 /// A run with a crash of the leader, a restart and five writes.
-fn different_run(nth: u64) -> Result<String> {
-    // The simulator, unlike an embed, can lose a write that is open at the crash.
-    let calm = 100 + nth;
-    let mut lines = format!("'run {calm} ms', 'crash S1', 'leaders = 1', 'restart S1'");
+fn distinct_submission(index: u64) -> Result<String> {
+    // The simulator, unlike an embed, can lose a write that is pending at the crash.
+    let delay_ms = 100 + index;
+    let mut lines = format!("'run {delay_ms} ms', 'crash S1', 'leaders = 1', 'restart S1'");
     for key in 0..5 {
-        lines += &format!(", 'run 200 ms', 'put k{key} = {nth}'");
+        lines += &format!(", 'run 200 ms', 'put k{key} = {index}'");
     }
-    line(nth, &lines)
+    submission_line(index, &lines)
 }
 
-/// A store panics in this run, which ends the worker that checks it.
-const PANICS: &str = "'run 100 ms', 'inject missing_term_is_fatal into S2', 'crash S2',
+/// A store panics in this run, which terminates the worker that checks it.
+const PANICKING_COMMANDS: &str = "'run 100 ms', 'inject missing_term_is_fatal into S2', 'crash S2',
     'put a = 1', 'op(1) = done', 'restart S2', 'put b = 2', 'stopped(S2)'";
 
-/// The line of the list for a student who does these lines.
-fn line(nth: u64, lines: &str) -> Result<String> {
-    let scenario = Scenario::read("a run", &format!("{WEEK}, {lines}]"))?;
+/// Returns the CSV line for a student who runs the commands in `lines`.
+fn submission_line(index: u64, lines: &str) -> Result<String> {
+    let scenario = Scenario::read("a run", &format!("{EXERCISE_PREFIX}, {lines}]"))?;
     let (recording, _) = scenario::run(&scenario, RULE_REGISTRIES, |_| ())?;
     let fragment = protocol::link::fragment(&recording.encode_link());
-    Ok(format!("Student {nth},https://course.example/{fragment}\n"))
+    Ok(format!(
+        "Student {index},https://course.example/{fragment}\n"
+    ))
 }
 
 #[tokio::test]
-async fn many_different_runs_are_checked_in_the_order_of_a_dropped_list() -> Result<()> {
+async fn many_different_runs_are_checked_in_list_order() -> Result<()> {
     let count = 6;
-    let list = (1..=count).map(different_run);
-    let list: String = [line(0, PANICS)]
+    let list = (1..=count).map(distinct_submission);
+    let list: String = [submission_line(0, PANICKING_COMMANDS)]
         .into_iter()
         .chain(list)
         .collect::<Result<_>>()?;
@@ -294,16 +310,18 @@ async fn many_different_runs_are_checked_in_the_order_of_a_dropped_list() -> Res
         ensure!(url.ends_with("/?lang=zh&view=submissions#top"), "{url}");
         let has_cluster: bool = page.script("return 'conductor' in window", &[]).await?;
         ensure!(!has_cluster);
-        let files = json!({ "list.csv": list, "week5.toml": format!("{WEEK}]") });
-        fill(&page, json!({}), files).await?;
-        says(&page, "file-name", "week5.toml").await?;
-        let rows = check(&page, 20 * TIMEOUT).await?;
-        let names: Vec<String> = (0..=count).map(|nth| format!("Student {nth}")).collect();
+        let files = json!({ "list.csv": list, "week5.toml": format!("{EXERCISE_PREFIX}]") });
+        fill_form(&page, json!({}), files).await?;
+        wait_for_text(&page, "file-name", "week5.toml").await?;
+        let rows = run_check(&page, 20 * TIMEOUT).await?;
+        let names: Vec<String> = (0..=count)
+            .map(|index| format!("Student {index}"))
+            .collect();
         ensure!(column(&rows, 0) == names, "{rows:?}");
         let is_missed = |cells: &Vec<String>| cells[1] == "未达到" && !cells[3].contains("相同");
         ensure!(rows[0][3].contains("panic"), "{rows:?}");
         ensure!(rows[1..].iter().all(is_missed), "{rows:?}");
-        screens::check(&page, bench.kind, "submissions in Chinese").await
+        screens::audit_page(&page, bench.kind, "submissions in Chinese").await
     })
     .await
 }

@@ -15,18 +15,18 @@ use types::store::Command;
 use types::time::VirtualTime;
 
 /// How long to check that nothing happens during a pause.
-const WATCHED: Duration = Duration::from_secs(2);
+const OBSERVATION_PERIOD: Duration = Duration::from_secs(2);
 /// How many events are stepped through.
-const STEPS: u64 = 12;
+const STEP_COUNT: u64 = 12;
 
 /// Fakes the page's visibility. Only the page's own scripts are affected.
-const SEE: &str = "
+const SET_VISIBILITY: &str = "
     Object.defineProperty(document, 'hidden', { configurable: true, get: () => !a[0] });
     document.dispatchEvent(new Event('visibilitychange'));";
 
 /// Pauses with messages in flight and a pending disk write. An in-page script retries with
 /// increasing delays after the writes, because driver commands would be too slow.
-async fn pause_in_the_middle(page: &Page) -> Result<Frame> {
+async fn pause_while_busy(page: &Page) -> Result<Frame> {
     let put = |number| Action::Submit {
         command: Command::put(format!("busy-{number}"), "1"),
         via: None,
@@ -37,16 +37,16 @@ async fn pause_in_the_middle(page: &Page) -> Result<Frame> {
     let body = "for (const put of a[0]) await window.playground.act(put);
         await new Promise((resolve) => setTimeout(resolve, a[1]));
         await window.playground.run('\"Pause\"');";
-    let tries = Cell::new(0);
+    let attempts = Cell::new(0);
     until(
-        "a pause falls into the middle of things",
+        "paused with messages and a write in flight",
         TIMEOUT,
         || async {
-            let wait_ms = tries.replace(tries.get() + 1) * 3 % 40;
+            let wait_ms = attempts.replace(attempts.get() + 1) * 3 % 40;
             let () = page.task(body, &[json!(puts), json!(wait_ms)]).await?;
             let frame = page.pause().await?;
-            let writes = frame.stores.iter().any(|store| store.writing.is_some());
-            if writes && !frame.messages.is_empty() {
+            let is_writing = frame.stores.iter().any(|store| store.writing.is_some());
+            if is_writing && !frame.messages.is_empty() {
                 return Ok(Some(frame));
             }
             page.play().await?;
@@ -61,23 +61,23 @@ async fn paused_stores_process_nothing() -> Result<()> {
     run_parallel(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;
-        let paused = pause_in_the_middle(&page).await?;
+        let paused = pause_while_busy(&page).await?;
         let first = page.hashes().await?;
         ensure!(
             first.stores.len() == paused.stores.len(),
             "a store has no hash: {first:?}"
         );
-        let begun = Instant::now();
-        while begun.elapsed() < WATCHED {
+        let started = Instant::now();
+        while started.elapsed() < OBSERVATION_PERIOD {
             let now = page.hashes().await?;
             ensure!(
                 now == first,
-                "something moved while paused: {first:?} became {now:?}"
+                "the state changed while paused: {first:?} became {now:?}"
             );
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
         page.play().await?;
-        page.frame_with("events come again", |frame| {
+        page.frame_with("events resume", |frame| {
             (frame.event > first.event).then_some(())
         })
         .await
@@ -90,8 +90,8 @@ async fn step_delivers_exactly_one_event() -> Result<()> {
     run_parallel(|bench| async move {
         let page = bench.live_page("").await?;
         page.leader().await?;
-        let mut before = pause_in_the_middle(&page).await?;
-        for _ in 0..STEPS {
+        let mut before = pause_while_busy(&page).await?;
+        for _ in 0..STEP_COUNT {
             page.run(Run::Step).await?;
             let what = format!("a step from {} was taken", before.event);
             let after = page.frame_with(&what, |frame| {
@@ -104,7 +104,7 @@ async fn step_delivers_exactly_one_event() -> Result<()> {
                 before.event,
                 after.event
             );
-            ensure!(!after.pace.running, "a step let time run on");
+            ensure!(!after.pace.running, "the cluster kept running after a step");
             let hashes = page.hashes().await?;
             ensure!(
                 hashes.event == after.event && hashes.now == after.now,
@@ -117,7 +117,7 @@ async fn step_delivers_exactly_one_event() -> Result<()> {
     .await
 }
 
-fn expected(message: &MessageFrame) -> Dot {
+fn expected_dot(message: &MessageFrame) -> Dot {
     Dot {
         message_id: message.id.to_string(),
         from: message.from.get().to_string(),
@@ -129,39 +129,39 @@ fn expected(message: &MessageFrame) -> Dot {
 }
 
 /// Waits until the drawn dots match the messages in the frame, and then checks once more.
-async fn dots_are_messages(page: &Page, frame: &Frame) -> Result<()> {
-    let mut wanted: Vec<Dot> = frame.messages.iter().map(expected).collect();
-    wanted.sort();
+async fn assert_dots_match_messages(page: &Page, frame: &Frame) -> Result<()> {
+    let mut expected: Vec<Dot> = frame.messages.iter().map(expected_dot).collect();
+    expected.sort();
     let drawn = || async {
         let mut dots = page.dots().await?;
         dots.sort();
         anyhow::Ok(dots)
     };
     let same = until(
-        "the dots are the messages",
+        "the dots match the messages",
         Duration::from_secs(5),
-        || async { Ok((drawn().await? == wanted).then_some(())) },
+        || async { Ok((drawn().await? == expected).then_some(())) },
     );
     if let Err(error) = same.await {
         let dots = drawn().await?;
-        return Err(error).with_context(|| format!("drawn {dots:#?}, on their way {wanted:#?}"));
+        return Err(error).with_context(|| format!("drawn {dots:#?}, in flight {expected:#?}"));
     }
-    ensure!(drawn().await? == wanted, "the dots changed while paused");
+    ensure!(drawn().await? == expected, "the dots changed while paused");
     Ok(())
 }
 
 #[tokio::test]
 async fn paused_dots_match_in_flight_messages() -> Result<()> {
     run_parallel(|bench| async move {
-        let weather = "&duplicate_permille=300&reorder_permille=200&loss_permille=50";
-        let page = bench.live_page(weather).await?;
+        let network_faults = "&duplicate_permille=300&reorder_permille=200&loss_permille=50";
+        let page = bench.live_page(network_faults).await?;
         page.leader().await?;
         let mut kinds = BTreeSet::new();
         let mut duplicates = 0;
         for _ in 0..4 {
-            let mut frame = pause_in_the_middle(&page).await?;
+            let mut frame = pause_while_busy(&page).await?;
             for _ in 0..6 {
-                dots_are_messages(&page, &frame).await?;
+                assert_dots_match_messages(&page, &frame).await?;
                 kinds.extend(frame.messages.iter().map(|message| message.kind));
                 duplicates += frame
                     .messages
@@ -184,7 +184,7 @@ async fn paused_dots_match_in_flight_messages() -> Result<()> {
         );
         ensure!(
             kinds.contains(&MessageKind::AppendResponse),
-            "no answer was seen: {kinds:?}"
+            "no append response was seen: {kinds:?}"
         );
         ensure!(duplicates > 0, "no duplicate was seen");
         Ok(())
@@ -198,22 +198,25 @@ async fn idle_cluster_suspends_while_page_is_hidden() -> Result<()> {
         let page = bench.live_page("").await?;
         page.leader().await?;
         page.run(Run::Speed(10_000)).await?;
-        let quiet = VirtualTime::new(15_000_000);
-        let before = page.frame_with("nothing happens for a while", |frame| {
-            (frame.now > quiet).then_some(frame.now)
+        let idle_until = VirtualTime::new(15_000_000);
+        let before = page.frame_with("the cluster has been idle for 15 s", |frame| {
+            (frame.now > idle_until).then_some(frame.now)
         });
         let before = before.await?;
-        let () = page.task(SEE, &[json!(false)]).await?;
+        let () = page.task(SET_VISIBILITY, &[json!(false)]).await?;
         // Fifty virtual seconds.
         tokio::time::sleep(Duration::from_secs(5)).await;
-        let () = page.task(SEE, &[json!(true)]).await?;
+        let () = page.task(SET_VISIBILITY, &[json!(true)]).await?;
         let shown = page.frame_with("the page shows the cluster again", |frame| {
             (frame.now > before).then_some(frame.now)
         });
-        let rested = shown.await?.since(before);
-        ensure!(rested < 25_000_000, "{rested} us passed unseen");
-        page.frame_with("the cluster goes on", |frame| {
-            (frame.now.since(before) > rested + 5_000_000).then_some(())
+        let elapsed_us = shown.await?.since(before);
+        ensure!(
+            elapsed_us < 25_000_000,
+            "{elapsed_us} us elapsed while hidden"
+        );
+        page.frame_with("the cluster resumes", |frame| {
+            (frame.now.since(before) > elapsed_us + 5_000_000).then_some(())
         })
         .await
     })

@@ -8,21 +8,21 @@ use types::action::Action;
 use types::id::StoreId;
 use types::scheduler::OperatorRequest;
 
-use crate::figures::{Measured, write, writing_time};
-use crate::rows::{MANY, led, store_without_peer};
+use crate::figures::{Measurement, save_measurements, write_duration};
+use crate::rows::{MULTI_REGION, store_without_peer, wait_for_leader};
 
 /// The size of a value in bytes.
-const BYTES: u64 = 16 << 10;
+const VALUE_BYTES: u64 = 16 << 10;
 /// Minimal latency. Otherwise the per-chunk link latency would dominate the time.
 const FAST_LINKS: &str = "&latency_ms_min=1&latency_ms_max=1";
 /// Number of concurrent writes. Frames contain the latest operations with their values.
-const AT_ONCE: u64 = 32;
+const CONCURRENT_WRITES: u64 = 32;
 /// Number of operations in a frame. This many small writes push the large ones out.
-const SHOWN: u64 = 64;
+const OPERATIONS_PER_FRAME: u64 = 64;
 
 /// Puts the keys from `a[0]` up to but not including `a[1]`, with `a[2]` bytes each. Waits until no
 /// operation is open.
-const FILL: &str = "
+const FILL_SCRIPT: &str = "
     const key = (n) => Array.from(new TextEncoder().encode('key ' + String(n).padStart(5, '0')));
     const value = new Array(a[2]).fill(118);
     for (let n = a[0]; n < a[1]; n += 1) {
@@ -33,14 +33,14 @@ const FILL: &str = "
     for (;;) {
         const frame = JSON.parse(window.playground.frame());
         if (frame.operations.every((operation) => operation.state.Done)) return null;
-        if (performance.now() > deadline) throw new Error('a put is not answered');
+        if (performance.now() > deadline) throw new Error('a put timed out');
         await new Promise((resolve) => setTimeout(resolve, 20));
     }";
 
 /// Executes the action `a[0]` and waits until the database `a[1]` has `a[2]` data rows. Returns the
 /// elapsed milliseconds and the peak number of snapshot rows.
-const FETCH: &str = "
-    const began = performance.now();
+const TRANSFER_SCRIPT: &str = "
+    const started = performance.now();
     await window.playground.act(a[0]);
     const open = () => new Promise((resolve, reject) => {
         const request = indexedDB.open(a[1]);
@@ -58,8 +58,8 @@ const FETCH: &str = "
     try {
         for (;;) {
             chunks = Math.max(chunks, await count('snapshots'));
-            if (await count('data') === a[2]) return { ms: performance.now() - began, chunks };
-            if (performance.now() > began + 55000) throw new Error('it does not arrive');
+            if (await count('data') === a[2]) return { ms: performance.now() - started, chunks };
+            if (performance.now() > started + 55000) throw new Error('snapshot timed out');
             await new Promise((resolve) => setTimeout(resolve, 10));
         }
     } finally {
@@ -67,75 +67,92 @@ const FETCH: &str = "
     }";
 
 #[derive(Debug, Deserialize)]
-struct Fetched {
+struct TransferStats {
     ms: f64,
     chunks: u64,
 }
 
 async fn fill(page: &Page, values: u64) -> Result<()> {
-    for from in (0..values).step_by(AT_ONCE as usize) {
-        let with = [json!(from), json!(from + AT_ONCE), json!(BYTES)];
-        let _: serde_json::Value = page.task(FILL, &with).await?;
+    for from in (0..values).step_by(CONCURRENT_WRITES as usize) {
+        let args = [
+            json!(from),
+            json!(from + CONCURRENT_WRITES),
+            json!(VALUE_BYTES),
+        ];
+        let _: serde_json::Value = page.task(FILL_SCRIPT, &args).await?;
     }
-    let with = [json!(values), json!(values + SHOWN), json!(1)];
-    let _: serde_json::Value = page.task(FILL, &with).await?;
+    let args = [
+        json!(values),
+        json!(values + OPERATIONS_PER_FRAME),
+        json!(1),
+    ];
+    let _: serde_json::Value = page.task(FILL_SCRIPT, &args).await?;
     Ok(())
 }
 
 /// Adds a peer of the shown region to store `to`, and waits until it has all `values` values.
-async fn fetch(page: &Page, database: &Database, to: StoreId, values: u64) -> Result<Fetched> {
+async fn add_peer_and_wait(
+    page: &Page,
+    database: &Database,
+    to: StoreId,
+    values: u64,
+) -> Result<TransferStats> {
     let region = page.frame().await?.region.id;
     let request = OperatorRequest::AddPeer { region, store: to };
     let action = serde_json::to_string(&Action::Operator { request })?;
-    let with = [json!(action), json!(database.name()), json!(values + SHOWN)];
-    page.task(FETCH, &with).await
+    let args = [
+        json!(action),
+        json!(database.name()),
+        json!(values + OPERATIONS_PER_FRAME),
+    ];
+    page.task(TRANSFER_SCRIPT, &args).await
 }
 
 /// Fills a region with `values` values, then adds a peer.
-async fn transfer(bench: &Fixture, values: u64, more: &str) -> Result<Fetched> {
-    let page = bench
-        .live_page(&format!("{MANY}{FAST_LINKS}{more}"))
+async fn run_transfer(fixture: &Fixture, values: u64, params: &str) -> Result<TransferStats> {
+    let page = fixture
+        .live_page(&format!("{MULTI_REGION}{FAST_LINKS}{params}"))
         .await?;
-    led(&page).await?;
+    wait_for_leader(&page).await?;
     fill(&page, values).await?;
     let to = store_without_peer(&page).await?;
-    let database = Database::of(&bench.cluster("c"), to);
-    let fetched = fetch(&page, &database, to, values).await?;
-    ensure!(fetched.chunks > 1, "it came without chunks: {fetched:?}");
-    page.data_is(&by("check-invariants"), "state", "hold")
+    let database = Database::new(&fixture.cluster("c"), to);
+    let stats = add_peer_and_wait(&page, &database, to, values).await?;
+    ensure!(stats.chunks > 1, "expected more than one chunk: {stats:?}");
+    page.wait_for_data(&by("check-invariants"), "state", "hold")
         .await?;
-    Ok(fetched)
+    Ok(stats)
 }
 
 #[tokio::test]
 async fn new_peer_receives_multi_chunk_snapshot() -> Result<()> {
-    run_parallel(|bench| async move {
-        let more = "&snapshot_chunk_bytes=4096";
-        transfer(&bench, 32, more).await.map(drop)
+    run_parallel(|fixture| async move {
+        let params = "&snapshot_chunk_bytes=4096";
+        run_transfer(&fixture, 32, params).await.map(drop)
     })
     .await
 }
 
 #[tokio::test]
-#[ignore = "a measurement"]
+#[ignore = "slow: benchmark, run with `cargo xtask figures`"]
 async fn measure_sixteen_megabyte_snapshot_transfer() -> Result<()> {
-    if writing_time().is_none() {
+    if write_duration().is_none() {
         // Only `cargo xtask figures` measures times.
         return Ok(());
     }
-    run_exclusive(|bench| async move {
-        let values = (16 << 20) / BYTES;
-        let fetched = transfer(&bench, values, "").await?;
-        let megabytes = (values * BYTES) as f64 / 1e6;
+    run_exclusive(|fixture| async move {
+        let values = (16 << 20) / VALUE_BYTES;
+        let stats = run_transfer(&fixture, values, "").await?;
+        let megabytes = (values * VALUE_BYTES) as f64 / 1e6;
         let figures = [
-            Measured::ms("a new peer gets 16 MB by snapshot", fetched.ms),
-            Measured {
-                name: "throughput of a snapshot of 16 MB",
-                value: megabytes / (fetched.ms / 1e3),
+            Measurement::ms("16 MB snapshot, transfer time", stats.ms),
+            Measurement {
+                name: "16 MB snapshot, throughput",
+                value: megabytes / (stats.ms / 1e3),
                 unit: "MB/s",
             },
         ];
-        write(&bench, "-snapshot", &figures)
+        save_measurements(&fixture, "-snapshot", &figures)
     })
     .await
 }

@@ -10,7 +10,7 @@ use tests::harness::{Options, Page, TIMEOUT, root, run_exclusive, until};
 const BUILD_TIMEOUT: Duration = Duration::from_secs(600);
 
 #[tokio::test]
-#[ignore = "builds the page twice"]
+#[ignore = "slow: builds the page twice"]
 async fn trunk_serve_reloads_the_page_after_a_change() -> Result<()> {
     run_exclusive(|bench| async move {
         let (watched, dist) = (tempfile::tempdir()?, tempfile::tempdir()?);
@@ -23,7 +23,7 @@ async fn trunk_serve_reloads_the_page_after_a_change() -> Result<()> {
         trunk.args(["--port", &address.port().to_string()]);
         trunk.arg("--watch").arg(watched.path());
         let _trunk = trunk.arg("--dist").arg(dist.path()).spawn()?;
-        until("Trunk listens", BUILD_TIMEOUT, async || {
+        until("Trunk is listening", BUILD_TIMEOUT, async || {
             Ok(TcpStream::connect(address).ok())
         })
         .await?;

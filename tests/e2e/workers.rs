@@ -6,8 +6,8 @@ use anyhow::{Context, Result, ensure};
 use protocol::{Hook, ReplayError, ReplayJob};
 use serde_json::{Value, json};
 use tests::harness::{
-    Database, Hosting, Options, Page, TIMEOUT, by, run_exclusive, run_parallel, say, storage_name,
-    until,
+    Database, Hosting, Options, Page, TIMEOUT, by, log_line, run_exclusive, run_parallel,
+    storage_name, until,
 };
 use types::frame::{OperationState, ProcessStatus};
 use types::id::StoreId;
@@ -15,12 +15,12 @@ use types::store::Command;
 use types::time::US_PER_MS;
 
 /// How long the hook keeps a store busy, in milliseconds.
-const LOOP_MS: u32 = 3_000;
+const BUSY_LOOP_MS: u32 = 3_000;
 /// A shorter busy loop, for tests in which nothing else has to happen in the meantime.
-const SHORT_LOOP_MS: u32 = 1_500;
+const SHORT_BUSY_LOOP_MS: u32 = 1_500;
 /// The page counts as responsive if its main thread is never blocked for longer than this, in
 /// milliseconds.
-const RESPONSIVE_MS: f64 = 1_000.0;
+const MAX_BLOCKED_MS: f64 = 1_000.0;
 
 /// Starts measuring the longest time that the page's main thread is blocked.
 const MEASURE_GAPS: &str = "
@@ -33,13 +33,13 @@ const MEASURE_GAPS: &str = "
 
 /// Waits until the lock of a store has a new holder, and returns whether the marker row is there
 /// then. `a[0]` is the lock, `a[1]` the client that holds it now, and `a[2]` the database.
-const FIRST_READ: &str = r"
+const READ_MARKER_AFTER_HANDOVER: &str = r"
     const deadline = performance.now() + 20000;
     for (;;) {
         const held = (await navigator.locks.query()).held;
         const holder = held.find((lock) => lock.name === a[0])?.clientId;
         if (holder !== undefined && holder !== a[1]) break;
-        if (performance.now() > deadline) throw new Error('the lock never changed hands');
+        if (performance.now() > deadline) throw new Error('timed out waiting for the lock');
     }
     const database = await new Promise((resolve, reject) => {
         const request = indexedDB.open(a[2]);
@@ -55,7 +55,7 @@ const FIRST_READ: &str = r"
     return row !== undefined;
 ";
 
-async fn late(page: &Page, store: StoreId) -> Result<()> {
+async fn wait_until_late(page: &Page, store: StoreId) -> Result<()> {
     page.wait_for_state(store, &ProcessStatus::Late)
         .await
         .map(drop)
@@ -63,12 +63,12 @@ async fn late(page: &Page, store: StoreId) -> Result<()> {
 
 /// Waits until the worker of a crashed store has ended. In Firefox, ending a nested worker blocks
 /// the worker that started it while the page's main thread is blocked.
-async fn ended(page: &Page, cluster: &str, store: StoreId) -> Result<()> {
+async fn wait_for_worker_exit(page: &Page, cluster: &str, store: StoreId) -> Result<()> {
     let lock = format!("{}/{}", storage_name(cluster), store.get());
-    let held = "return (await navigator.locks.query()).held.some((lock) => lock.name === a[0])";
-    until(format!("nobody holds {lock}"), TIMEOUT, || async {
-        let held: bool = page.task(held, &[json!(lock)]).await?;
-        Ok((!held).then_some(()))
+    let is_held = "return (await navigator.locks.query()).held.some((lock) => lock.name === a[0])";
+    until(format!("{lock} is released"), TIMEOUT, || async {
+        let is_held: bool = page.task(is_held, &[json!(lock)]).await?;
+        Ok((!is_held).then_some(()))
     })
     .await?;
     // The lock is released a moment before the worker ends.
@@ -88,11 +88,11 @@ async fn hung_leader_does_not_block_cluster_or_page() -> Result<()> {
         let store = old.id;
         page.hook(Hook::BusyLoop {
             store,
-            ms: LOOP_MS,
+            ms: BUSY_LOOP_MS,
             then_write: false,
         })
         .await?;
-        late(&page, store).await?;
+        wait_until_late(&page, store).await?;
         let new = page.leader().await?;
         ensure!(
             new.id != store && new.term > old.term,
@@ -102,26 +102,24 @@ async fn hung_leader_does_not_block_cluster_or_page() -> Result<()> {
         );
         let put = Command::put("meanwhile", "2");
         let put = page.submit(put, Some(new.id)).await?;
-        let then = page.frame_with("the put is done", |frame| {
+        let frame = page.frame_with("the put is done", |frame| {
             let found = frame
                 .operations
                 .iter()
                 .find(|operation| operation.id == put)?;
             matches!(found.state, OperationState::Done { .. }).then(|| frame.clone())
         });
-        let then = then.await?;
-        let hanging = then.stores.iter().find(|candidate| candidate.id == store);
-        let life = &hanging.context("a store vanished")?.life;
+        let frame = frame.await?;
+        let hung = frame.stores.iter().find(|candidate| candidate.id == store);
+        let status = &hung.context("the store is missing")?.life;
         ensure!(
-            *life == ProcessStatus::Late,
-            "the put came back when {store} was {life:?} again"
+            *status == ProcessStatus::Late,
+            "the put completed only after {store} became {status:?}"
         );
         let longest: f64 = page.script("return window.e2eGaps.longest", &[]).await?;
-        say(&format!(
-            "the page's longest pause meanwhile: {longest:.0} ms"
-        ));
+        log_line(&format!("longest main thread stall: {longest:.0} ms"));
         ensure!(
-            longest < RESPONSIVE_MS,
+            longest < MAX_BLOCKED_MS,
             "the page was blocked for {longest:.0} ms"
         );
         page.wait_for_state(store, &ProcessStatus::Up).await?;
@@ -142,7 +140,7 @@ async fn killed_worker_cannot_write_after_successor_reads() -> Result<()> {
         let page = bench.live_page("").await?;
         let store = page.leader().await?.id;
         let cluster = bench.cluster("c");
-        let database = Database::of(&cluster, store);
+        let database = Database::new(&cluster, store);
         let lock = format!("{}/{}", storage_name(&cluster), store.get());
         let holder: String = page
             .task(
@@ -153,34 +151,38 @@ async fn killed_worker_cannot_write_after_successor_reads() -> Result<()> {
             .await?;
         page.hook(Hook::BusyLoop {
             store,
-            ms: SHORT_LOOP_MS,
+            ms: SHORT_BUSY_LOOP_MS,
             then_write: true,
         })
         .await?;
-        let begun = Instant::now();
-        late(&page, store).await?;
+        let started = Instant::now();
+        wait_until_late(&page, store).await?;
         page.crash(store).await?;
         page.start(store).await?;
-        let first: bool = page
+        let marker_before: bool = page
             .task(
-                FIRST_READ,
+                READ_MARKER_AFTER_HANDOVER,
                 &[json!(lock), json!(holder), json!(database.name())],
             )
             .await?;
-        say(&format!(
-            "the successor came {:.1} s after the loop began; its predecessor's write {}",
-            begun.elapsed().as_secs_f32(),
-            if first { "was there" } else { "was not there" }
+        log_line(&format!(
+            "the new worker started {:.1} s after the busy loop; the old worker's write {}",
+            started.elapsed().as_secs_f32(),
+            if marker_before {
+                "was visible"
+            } else {
+                "was not visible"
+            }
         ));
         page.wait_for_state(store, &ProcessStatus::Up).await?;
         // This test needs a fixed duration: if the old worker still ran, it would have written by
         // now.
-        let over = Duration::from_millis(u64::from(SHORT_LOOP_MS) + 1_000);
-        tokio::time::sleep(over.saturating_sub(begun.elapsed())).await;
-        let at_last = database.has_hook_row(&page).await?;
+        let deadline = Duration::from_millis(u64::from(SHORT_BUSY_LOOP_MS) + 1_000);
+        tokio::time::sleep(deadline.saturating_sub(started.elapsed())).await;
+        let marker_after = database.has_hook_row(&page).await?;
         ensure!(
-            first == at_last,
-            "a dead store's write came after its successor's first read"
+            marker_before == marker_after,
+            "the killed worker wrote after its successor's first read"
         );
         page.wait_for_convergence().await?;
         Ok(())
@@ -200,7 +202,7 @@ async fn cluster_progresses_while_main_thread_is_blocked() -> Result<()> {
         page.pause().await?;
         page.crash(old.id).await?;
         page.wait_for_state(old.id, &ProcessStatus::Crashed).await?;
-        ended(&page, &bench.cluster("c"), old.id).await?;
+        wait_for_worker_exit(&page, &bench.cluster("c"), old.id).await?;
         let put = json!({ "Put": { "key": b"meanwhile".to_vec(), "value": b"2".to_vec() } });
         let submit = json!({ "Submit": { "command": put, "via": null } });
         let before: u64 = page
@@ -216,13 +218,13 @@ async fn cluster_progresses_while_main_thread_is_blocked() -> Result<()> {
             )
             .await?;
         let after = page.hashes().await?.now.get();
-        let passed_ms = after.saturating_sub(before) / US_PER_MS;
-        say(&format!(
-            "{passed_ms} ms of virtual time passed while the page was blocked for 2 s"
+        let elapsed_ms = after.saturating_sub(before) / US_PER_MS;
+        log_line(&format!(
+            "{elapsed_ms} ms of virtual time passed while the page was blocked for 2 s"
         ));
         ensure!(
-            passed_ms >= 1_500,
-            "only {passed_ms} ms of virtual time passed"
+            elapsed_ms >= 1_500,
+            "only {elapsed_ms} ms of virtual time passed"
         );
         let frame = page.frame_with("the put is done", |frame| {
             let put = frame.operations.last()?;
@@ -231,7 +233,7 @@ async fn cluster_progresses_while_main_thread_is_blocked() -> Result<()> {
         let frame = frame.await?;
         let Some(OperationState::Done { at, .. }) = frame.operations.last().map(|put| &put.state)
         else {
-            anyhow::bail!("the put is gone");
+            anyhow::bail!("the put is missing from the frame");
         };
         let at = at.get();
         ensure!(at > before, "the put was done before the block");
@@ -280,7 +282,7 @@ async fn workers_report_undecodable_requests() -> Result<()> {
 #[tokio::test]
 async fn replay_job_fails_when_its_worker_cannot_load() -> Result<()> {
     run_parallel(|bench| async move {
-        bench.server.change(Hosting {
+        bench.server.reconfigure(Hosting {
             pages: [("/replay-worker_bg.wasm".to_owned(), b"no module".to_vec())].into(),
             ..Hosting::default()
         });

@@ -9,35 +9,36 @@ async fn open_form(page: &Page) -> Result<()> {
     page.click(&by("menu-workload")).await
 }
 
-async fn acknowledged(page: &Page, at_least: u64) -> Result<u64> {
+async fn wait_for_completed_ops(page: &Page, at_least: u64) -> Result<u64> {
     let done = |frame: &Frame| (frame.load.done >= at_least).then_some(frame.load.done);
-    page.frame_with("the workload gets answers", done).await
+    page.frame_with("enough operations have completed", done)
+        .await
 }
 
-async fn runs_through_an_election(page: &Page) -> Result<()> {
+async fn run_through_election(page: &Page) -> Result<()> {
     let leader = page.leader().await?.id;
     open_form(page).await?;
     page.click(&by("workload-start")).await?;
-    let done = acknowledged(page, 20).await?;
+    let done = wait_for_completed_ops(page, 20).await?;
     page.find(&by("load-graph")).await?;
     page.crash(leader).await?;
-    acknowledged(page, done + 40).await?;
+    wait_for_completed_ops(page, done + 40).await?;
     open_form(page).await?;
     page.click(&by("do-stop-workload")).await?;
-    let has_ended = |frame: &Frame| frame.load.running.is_none().then_some(());
-    page.frame_with("the workload has ended", has_ended).await?;
+    let has_stopped = |frame: &Frame| frame.load.running.is_none().then_some(());
+    page.frame_with("the workload has stopped", has_stopped)
+        .await?;
     ensure!(page.get("k000").await?.is_some() || page.get("k001").await?.is_some());
     Ok(())
 }
 
 #[tokio::test]
 async fn workload_survives_election_with_simulated_stores() -> Result<()> {
-    run_parallel(|bench| async move { runs_through_an_election(&bench.page("").await?).await })
-        .await
+    run_parallel(|bench| async move { run_through_election(&bench.page("").await?).await }).await
 }
 
 #[tokio::test]
 async fn workload_survives_election_with_real_disks() -> Result<()> {
-    run_parallel(|bench| async move { runs_through_an_election(&bench.live_page("").await?).await })
+    run_parallel(|bench| async move { run_through_election(&bench.live_page("").await?).await })
         .await
 }

@@ -8,28 +8,28 @@ use tests::harness::{Page, TIMEOUT, until};
 use types::store::{Command, CommandResult};
 
 /// Number of concurrent writes.
-const UNDER_WAY: u32 = 8;
+const MAX_IN_FLIGHT: u32 = 8;
 /// Maximum pairs returned per scan.
-const PER_SCAN: u32 = 200;
+const SCAN_LIMIT: u32 = 200;
 
 /// Runs until `window.e2eWriter.stop` is set. Every key is written once.
-const WRITE: &str = r"
-    const writer = window.e2eWriter = { stop: false, under: {}, count: 0, error: null, sent: 0 };
+const WRITE_LOOP: &str = r"
+    const writer = window.e2eWriter = { stop: false, pending: {}, count: 0, error: null, sent: 0 };
     writer.acknowledged = [];
     const bytes = (text) => Array.from(new TextEncoder().encode(text));
     const settle = () => {
         const { operations } = JSON.parse(window.playground.frame());
-        // If an operation is no longer listed, nobody knows whether it was acknowledged.
-        for (const id of Object.keys(writer.under).map(Number)) {
+        // If an operation is no longer listed, its outcome is unknown.
+        for (const id of Object.keys(writer.pending).map(Number)) {
             if (operations.length > 0 && id < operations[0].id) {
-                delete writer.under[id];
+                delete writer.pending[id];
                 writer.count -= 1;
             }
         }
         for (const operation of operations) {
-            const key = writer.under[operation.id];
+            const key = writer.pending[operation.id];
             if (key === undefined || operation.state === 'Open') continue;
-            delete writer.under[operation.id];
+            delete writer.pending[operation.id];
             writer.count -= 1;
             if (operation.state.Done) writer.acknowledged.push(key);
         }
@@ -41,14 +41,14 @@ const WRITE: &str = r"
         const text = JSON.stringify({ Submit: { command, via: null } });
         const outcome = JSON.parse(await window.playground.act(text));
         if (outcome.Err) throw new Error(JSON.stringify(outcome.Err));
-        writer.under[outcome.Ok.Submitted] = key;
+        writer.pending[outcome.Ok.Submitted] = key;
         writer.count += 1;
     };
     (async () => {
         while (!writer.stop || writer.count > 0) {
             settle();
             while (!writer.stop && writer.count < a[0]) await submit();
-            // Each look turns a whole frame into JSON. More of them would starve the stores.
+            // Each poll serializes a whole frame, so polling faster would starve the stores.
             await new Promise((resolve) => setTimeout(resolve, 50));
         }
     })().catch((error) => { writer.error = String(error); });
@@ -62,7 +62,7 @@ pub(crate) struct Writer<'p> {
 impl<'p> Writer<'p> {
     /// Starts the client.
     pub(crate) async fn start(page: &'p Page) -> Result<Self> {
-        let _: Value = page.task(WRITE, &[json!(UNDER_WAY)]).await?;
+        let _: Value = page.task(WRITE_LOOP, &[json!(MAX_IN_FLIGHT)]).await?;
         Ok(Self { page })
     }
 
@@ -72,7 +72,7 @@ impl<'p> Writer<'p> {
             .page
             .script("return window.e2eWriter.error", &[])
             .await?;
-        ensure!(error.is_none(), "the client broke: {error:?}");
+        ensure!(error.is_none(), "the client failed: {error:?}");
         self.page
             .script("return window.e2eWriter.acknowledged.length", &[])
             .await
@@ -89,20 +89,24 @@ impl<'p> Writer<'p> {
         .await
     }
 
-    /// Stops the client, waits for its open writes, and returns the acknowledged keys.
+    /// Stops the client, waits for its pending writes, and returns the acknowledged keys.
     pub(crate) async fn stop(self) -> Result<Vec<String>> {
         let _: Value = self
             .page
             .script("window.e2eWriter.stop = true", &[])
             .await?;
-        until("the client's last writes are settled", TIMEOUT, || async {
-            let count: u32 = self
-                .page
-                .script("return window.e2eWriter.count", &[])
-                .await?;
-            self.acknowledged().await?;
-            Ok((count == 0).then_some(()))
-        })
+        until(
+            "the client's pending writes have completed",
+            TIMEOUT,
+            || async {
+                let count: u32 = self
+                    .page
+                    .script("return window.e2eWriter.count", &[])
+                    .await?;
+                self.acknowledged().await?;
+                Ok((count == 0).then_some(()))
+            },
+        )
         .await?;
         self.page
             .script("return window.e2eWriter.acknowledged", &[])
@@ -111,21 +115,21 @@ impl<'p> Writer<'p> {
 }
 
 /// All keys and values of the cluster, read by scans through the log.
-pub(crate) async fn everything(page: &Page) -> Result<BTreeMap<String, String>> {
-    let mut all = BTreeMap::new();
+pub(crate) async fn scan_all(page: &Page) -> Result<BTreeMap<String, String>> {
+    let mut entries = BTreeMap::new();
     let mut start = String::new();
     loop {
-        let scan = Command::scan(start.clone(), "", PER_SCAN);
-        let CommandResult::Scan { pairs } = page.done(scan).await? else {
-            anyhow::bail!("a scan brought something else");
+        let scan = Command::scan(start.clone(), "", SCAN_LIMIT);
+        let CommandResult::Scan { pairs } = page.execute(scan).await? else {
+            anyhow::bail!("unexpected response to a scan");
         };
         let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-        all.extend(pairs.iter().map(|(key, value)| (text(key), text(value))));
+        entries.extend(pairs.iter().map(|(key, value)| (text(key), text(value))));
         match pairs.last() {
-            Some((last, _)) if pairs.len() >= PER_SCAN as usize => {
+            Some((last, _)) if pairs.len() >= SCAN_LIMIT as usize => {
                 start = text(last) + "\0";
             }
-            _ => return Ok(all),
+            _ => return Ok(entries),
         }
     }
 }

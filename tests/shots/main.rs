@@ -8,7 +8,7 @@ use anyhow::{Context, Result, bail, ensure};
 use protocol::Run;
 use serde_json::json;
 use tests::harness::{
-    Kind, ONE_REGION, Options, Page, TIMEOUT, by, run_exclusive, say, target, until,
+    Kind, ONE_REGION, Options, Page, TIMEOUT, by, log_line, run_exclusive, target, until,
 };
 use types::action::Action;
 use types::frame::{Frame, ProcessStatus, StoreFrame};
@@ -21,11 +21,11 @@ use types::store::Command;
 const SIZES: [(u32, u32); 2] = [(1440, 900), (390, 844)];
 const THEMES: [&str; 2] = ["light", "dark"];
 /// How long to wait for a message in flight before the client sends more commands.
-const MOMENT: Duration = Duration::from_secs(1);
+const IN_FLIGHT_TIMEOUT: Duration = Duration::from_secs(1);
 
 fn output_dir() -> Result<PathBuf> {
     match std::env::var_os("E2E_SHOTS") {
-        Some(folder) => Ok(PathBuf::from(folder)),
+        Some(dir) => Ok(PathBuf::from(dir)),
         None => target("shots"),
     }
 }
@@ -51,20 +51,20 @@ impl Scene {
         Ok(())
     }
 
-    async fn shoot(&self, name: &str) -> Result<()> {
+    async fn capture(&self, name: &str) -> Result<()> {
         // Fonts and layout are complete after two drawn frames.
-        let drawn = "await document.fonts.ready;
+        let wait_for_paint = "await document.fonts.ready;
             await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));";
-        let _: serde_json::Value = self.page.task(drawn, &[]).await?;
+        let _: serde_json::Value = self.page.task(wait_for_paint, &[]).await?;
         let file = output_dir()?.join(format!("{name}-{}.png", self.suffix));
         std::fs::write(&file, self.page.session.screenshot().await?)?;
-        say(&format!("{}", file.display()));
+        log_line(&format!("{}", file.display()));
         Ok(())
     }
 }
 
-/// A cluster with some history. Its leader is selected.
-async fn with_history(page: &Page) -> Result<()> {
+/// Opens the page, writes a few keys and, on wide screens, selects the leader.
+async fn open_with_history(page: &Page) -> Result<()> {
     page.open().await?;
     let leader = page.leader().await?;
     let pairs = [
@@ -87,36 +87,38 @@ async fn with_history(page: &Page) -> Result<()> {
 
 /// Submits commands until a frame has messages in flight. On a busy machine, all of them may arrive
 /// between two polls.
-async fn busy(page: &Page) -> Result<()> {
-    let travel = |frame: &Frame| (frame.messages.len() > 2).then_some(());
+async fn generate_traffic(page: &Page) -> Result<()> {
+    let has_traffic = |frame: &Frame| (frame.messages.len() > 2).then_some(());
     for _ in 0..10 {
         for number in 0..3 {
             let put = Command::put(format!("k{number}"), "v");
             page.submit(put, None).await?;
         }
-        let seen = page.frame_within("messages travel", MOMENT, travel).await;
+        let seen = page
+            .frame_within("messages are in flight", IN_FLIGHT_TIMEOUT, has_traffic)
+            .await;
         if seen.is_ok() {
             return Ok(());
         }
     }
-    bail!("ten times all messages had arrived before anybody looked")
+    bail!("no frame had messages in flight after 10 attempts")
 }
 
-async fn all_scenes(scene: &Scene) -> Result<()> {
+async fn capture_basic_scenes(scene: &Scene) -> Result<()> {
     let page = &scene.page;
-    with_history(page).await?;
-    busy(page).await?;
-    scene.shoot("main").await?;
-    busy(page).await?;
+    open_with_history(page).await?;
+    generate_traffic(page).await?;
+    scene.capture("main").await?;
+    generate_traffic(page).await?;
     page.pause().await?;
-    scene.shoot("paused").await?;
+    scene.capture("paused").await?;
     page.play().await?;
     let old = page.leader().await?;
     page.crash(old.id).await?;
     page.wait_for_state(old.id, &ProcessStatus::Crashed).await?;
     page.leader().await?;
     page.put("after", "a crash").await?;
-    scene.shoot("crashed").await?;
+    scene.capture("crashed").await?;
     page.start(old.id).await?;
     page.wait_for_convergence().await?;
     let leader = page.leader().await?.id;
@@ -127,40 +129,42 @@ async fn all_scenes(scene: &Scene) -> Result<()> {
         .iter()
         .map(|store| store.id)
         .collect();
-    let friend = *stores
+    let follower = *stores
         .iter()
         .find(|store| **store != leader)
-        .context("a leader alone")?;
-    let far = stores
+        .context("the cluster has no follower")?;
+    let majority = stores
         .iter()
         .copied()
-        .filter(|store| ![leader, friend].contains(store))
+        .filter(|store| ![leader, follower].contains(store))
         .collect();
-    page.cut(&[vec![leader, friend], far]).await?;
+    page.partition(&[vec![leader, follower], majority]).await?;
     let lost = Command::put("lost", "?");
     page.submit(lost, Some(leader)).await?;
-    let new = page.frame_with("the majority elects a leader of its own", |frame| {
-        let leads = |store: &&StoreFrame| {
-            store.role == Role::Leader && ![leader, friend].contains(&store.id)
+    let new = page.frame_with("the majority elects a new leader", |frame| {
+        let is_leader = |store: &&StoreFrame| {
+            store.role == Role::Leader && ![leader, follower].contains(&store.id)
         };
-        frame.stores.iter().find(leads).map(|store| store.id)
+        frame.stores.iter().find(is_leader).map(|store| store.id)
     });
     page.put_via("beyond", "the partition", new.await?).await?;
-    busy(page).await?;
-    scene.shoot("partition").await?;
+    generate_traffic(page).await?;
+    scene.capture("partition").await?;
     page.act(Action::Heal).await.map(drop)
 }
 
 /// Waits until a pre-vote request is in flight, and pauses there.
-async fn pause_at_a_pre_vote(page: &Page) -> Result<()> {
-    until("a pre-vote is on its way", TIMEOUT, || async {
-        let travels = |frame: &Frame| {
+async fn pause_at_pre_vote(page: &Page) -> Result<()> {
+    until("a pre-vote is in flight", TIMEOUT, || async {
+        let has_pre_vote = |frame: &Frame| {
             let mut kinds = frame.messages.iter().map(|message| message.kind);
             kinds.any(|kind| kind == MessageKind::PreVote)
         };
-        page.frame_with("a pre-vote left", |frame| travels(frame).then_some(()))
-            .await?;
-        if travels(&page.pause().await?) {
+        page.frame_with("a pre-vote is sent", |frame| {
+            has_pre_vote(frame).then_some(())
+        })
+        .await?;
+        if has_pre_vote(&page.pause().await?) {
             return Ok(Some(()));
         }
         page.play().await?;
@@ -169,8 +173,8 @@ async fn pause_at_a_pre_vote(page: &Page) -> Result<()> {
     .await
 }
 
-/// The new cluster form, and two partitioned stores whose pre-votes fail.
-async fn etcd_scenes(scene: &Scene) -> Result<()> {
+/// Captures the new cluster form, and two partitioned stores whose pre-votes fail.
+async fn capture_etcd_scenes(scene: &Scene) -> Result<()> {
     let page = &scene.page;
     page.open().await?;
     let leader = page.leader().await?.id;
@@ -179,51 +183,59 @@ async fn etcd_scenes(scene: &Scene) -> Result<()> {
     page.click(&by("cluster-menu")).await?;
     page.click(&by("menu-new-cluster")).await?;
     page.find(&by("presets")).await?;
-    scene.shoot("new-cluster").await?;
+    scene.capture("new-cluster").await?;
     page.click(&by("dialog-close")).await?;
     let all: Vec<_> = (1..=5).map(StoreId::new).collect();
-    let near_or_far = all.into_iter().filter(|store| *store != leader);
-    let (far, mut near): (Vec<_>, Vec<_>) = near_or_far.enumerate().partition(|(at, _)| *at < 2);
-    near.push((5, leader));
-    let plain = |group: Vec<(usize, StoreId)>| group.into_iter().map(|(_, id)| id).collect();
-    let (near, far): (Vec<StoreId>, Vec<StoreId>) = (plain(near), plain(far));
-    page.cut(&[near, far.clone()]).await?;
-    let asks = |store: &StoreFrame| far.contains(&store.id) && store.role == Role::PreCandidate;
-    page.frame_with("both ask", |frame| {
-        (frame.stores.iter().filter(|store| asks(store)).count() == 2).then_some(())
+    let followers = all.into_iter().filter(|store| *store != leader);
+    let (isolated, mut connected): (Vec<_>, Vec<_>) =
+        followers.enumerate().partition(|(i, _)| *i < 2);
+    connected.push((5, leader));
+    let ids = |group: Vec<(usize, StoreId)>| group.into_iter().map(|(_, id)| id).collect();
+    let (connected, isolated): (Vec<StoreId>, Vec<StoreId>) = (ids(connected), ids(isolated));
+    page.partition(&[connected, isolated.clone()]).await?;
+    let is_pre_candidate =
+        |store: &StoreFrame| isolated.contains(&store.id) && store.role == Role::PreCandidate;
+    page.frame_with("both stores are pre-candidates", |frame| {
+        (frame
+            .stores
+            .iter()
+            .filter(|store| is_pre_candidate(store))
+            .count()
+            == 2)
+            .then_some(())
     })
     .await?;
     if scene.size.0 >= 720 {
-        let store = by("store").with("store", &far[0].get().to_string());
+        let store = by("store").with("store", &isolated[0].get().to_string());
         page.click(&store).await?;
         page.click(&by("tab-raft")).await?;
     }
     page.run(Run::Speed(100)).await?;
-    pause_at_a_pre_vote(page).await?;
-    scene.shoot("pre-candidates").await
+    pause_at_pre_vote(page).await?;
+    scene.capture("pre-candidates").await
 }
 
 #[tokio::test]
 async fn capture_etcd_preset() -> Result<()> {
-    run_exclusive(|bench| async move {
+    run_exclusive(|fixture| async move {
         ensure!(
-            bench.kind == Kind::Chromium,
-            "photographs are taken in Chromium"
+            fixture.kind == Kind::Chromium,
+            "screenshots require Chromium"
         );
-        let session = bench.browser(&Options::default()).await?;
+        let session = fixture.browser(&Options::default()).await?;
         for size in SIZES {
             for theme in THEMES {
                 for lang in ["en", "zh"] {
                     let suffix = format!("{}-{theme}-{lang}", size.0);
-                    let weather = "preset=etcd&latency_ms_min=60&latency_ms_max=90";
-                    let weather = format!("{weather}{ONE_REGION}");
+                    let settings = "preset=etcd&latency_ms_min=60&latency_ms_max=90";
+                    let settings = format!("{settings}{ONE_REGION}");
                     let query = format!(
-                        "/?hooks=1&cluster=shots-etcd-{suffix}&theme={theme}&lang={lang}&{weather}"
+                        "/?hooks=1&cluster=shots-etcd-{suffix}&theme={theme}&lang={lang}&{settings}"
                     );
-                    let page = Page::new(session.clone(), &bench.server.url(&query));
+                    let page = Page::new(session.clone(), &fixture.server.url(&query));
                     let scene = Scene { page, suffix, size };
                     scene.resize().await?;
-                    etcd_scenes(&scene).await?;
+                    capture_etcd_scenes(&scene).await?;
                 }
             }
         }
@@ -234,12 +246,12 @@ async fn capture_etcd_preset() -> Result<()> {
 
 #[tokio::test]
 async fn capture_all_scenes() -> Result<()> {
-    run_exclusive(|bench| async move {
+    run_exclusive(|fixture| async move {
         ensure!(
-            bench.kind == Kind::Chromium,
-            "photographs are taken in Chromium"
+            fixture.kind == Kind::Chromium,
+            "screenshots require Chromium"
         );
-        let session = bench.browser(&Options::default()).await?;
+        let session = fixture.browser(&Options::default()).await?;
         for size in SIZES {
             for theme in THEMES {
                 for lang in ["en", "zh"] {
@@ -248,20 +260,20 @@ async fn capture_all_scenes() -> Result<()> {
                     let query = format!(
                         "/?hooks=1&cluster={cluster}{ONE_REGION}&theme={theme}&lang={lang}"
                     );
-                    let page = Page::new(session.clone(), &bench.server.url(&query));
-                    let end = if lang == "en" { "" } else { "-zh" };
+                    let page = Page::new(session.clone(), &fixture.server.url(&query));
+                    let lang_suffix = if lang == "en" { "" } else { "-zh" };
                     let scene = Scene {
                         page,
-                        suffix: format!("{name}{end}"),
+                        suffix: format!("{name}{lang_suffix}"),
                         size,
                     };
                     scene.resize().await?;
                     if lang == "en" {
-                        all_scenes(&scene).await?;
+                        capture_basic_scenes(&scene).await?;
                     } else {
-                        with_history(&scene.page).await?;
-                        busy(&scene.page).await?;
-                        scene.shoot("main").await?;
+                        open_with_history(&scene.page).await?;
+                        generate_traffic(&scene.page).await?;
+                        scene.capture("main").await?;
                     }
                 }
             }
@@ -271,15 +283,15 @@ async fn capture_all_scenes() -> Result<()> {
     .await
 }
 
-/// Several regions: in the key space, in both menus, in the form of a split and in the inspector.
-async fn region_scenes(scene: &Scene) -> Result<()> {
+/// Captures a multi-region cluster: the key space, the menus, the split form and the inspector.
+async fn capture_region_scenes(scene: &Scene) -> Result<()> {
     let page = &scene.page;
     page.open().await?;
-    let leads = |frame: &Frame| {
+    let has_leader = |frame: &Frame| {
         let mut stores = frame.stores.iter();
         stores.any(|store| store.role == Role::Leader).then_some(())
     };
-    page.frame_with("somebody leads", leads).await?;
+    page.frame_with("a leader is elected", has_leader).await?;
     for key in ["apple", "grape", "melon", "quince"] {
         page.put(key, "fruit").await?;
     }
@@ -292,11 +304,11 @@ async fn region_scenes(scene: &Scene) -> Result<()> {
             key: Some(key.into()),
         };
         page.act(Action::Operator { request }).await?;
-        let grown = |frame: &Frame| {
-            let led = frame.regions.iter().all(|one| one.leader.is_some());
-            (frame.regions.len() == count && led).then_some(())
+        let is_split = |frame: &Frame| {
+            let have_leaders = frame.regions.iter().all(|region| region.leader.is_some());
+            (frame.regions.len() == count && have_leaders).then_some(())
         };
-        page.frame_with("the region is split", grown).await?;
+        page.frame_with("the region is split", is_split).await?;
     }
     let to = StoreId::new(2);
     let region = page.frame().await?.regions[2].region.id;
@@ -307,17 +319,17 @@ async fn region_scenes(scene: &Scene) -> Result<()> {
         store: StoreId::new(4),
     };
     page.act(Action::Operator { request }).await?;
-    page.frame_with("a fourth peer is there", |frame| {
+    page.frame_with("a fourth peer is added", |frame| {
         (frame.regions[0].region.peers.len() == 4).then_some(())
     })
     .await?;
-    busy(page).await?;
-    scene.shoot("regions").await?;
+    generate_traffic(page).await?;
+    scene.capture("regions").await?;
     page.click(&by("region-menu")).await?;
-    scene.shoot("regions-menu").await?;
+    scene.capture("regions-menu").await?;
     page.click(&by("menu-split")).await?;
     page.fill(&by("split-key"), "z").await?;
-    scene.shoot("regions-split").await?;
+    scene.capture("regions-split").await?;
     page.click(&by("dialog-close")).await?;
     let store = page.find(&by("store").with("store", "5")).await?;
     let driver = &page.session.driver;
@@ -328,21 +340,21 @@ async fn region_scenes(scene: &Scene) -> Result<()> {
         .perform()
         .await?;
     page.find(&by("menu-add-peer")).await?;
-    scene.shoot("regions-store-menu").await?;
+    scene.capture("regions-store-menu").await?;
     page.click(&by("menu-inspect")).await?;
-    scene.shoot("regions-storage").await?;
+    scene.capture("regions-storage").await?;
     if scene.size.0 < 720 {
         return Ok(());
     }
     page.click(&by("scheduler-menu")).await?;
-    scene.shoot("regions-scheduler-menu").await?;
+    scene.capture("regions-scheduler-menu").await?;
     page.click(&by("scheduler-menu")).await?;
-    inspector_scenes(scene).await?;
-    partition_scenes(scene).await
+    capture_inspector_tabs(scene).await?;
+    capture_partition_scenes(scene).await
 }
 
-/// Every tab of the inspector for the leader.
-async fn inspector_scenes(scene: &Scene) -> Result<()> {
+/// Captures every tab of the inspector for the leader.
+async fn capture_inspector_tabs(scene: &Scene) -> Result<()> {
     let page = &scene.page;
     let leader = page.frame_with("the region has a leader", |frame| {
         let members = || frame.stores.iter().filter(|store| store.peer.is_some());
@@ -351,21 +363,22 @@ async fn inspector_scenes(scene: &Scene) -> Result<()> {
     });
     let number = leader.await?.get().to_string();
     page.click(&by("store").with("store", &number)).await?;
-    page.data_is(&by("inspector"), "store", &number).await?;
+    page.wait_for_data(&by("inspector"), "store", &number)
+        .await?;
     for tab in ["store", "raft", "log", "storage", "data"] {
         page.click(&by(&format!("tab-{tab}"))).await?;
-        let asked = "return document.querySelector('.in-wait') === null";
+        let is_loaded = "return document.querySelector('.in-wait') === null";
         until(format!("{tab} is shown"), TIMEOUT, || async {
-            Ok(page.script::<bool>(asked, &[]).await?.then_some(()))
+            Ok(page.script::<bool>(is_loaded, &[]).await?.then_some(()))
         })
         .await?;
-        scene.shoot(&format!("inspector-{tab}")).await?;
+        scene.capture(&format!("inspector-{tab}")).await?;
     }
     Ok(())
 }
 
-/// A partition line that is being drawn, and links that are blocked in one direction.
-async fn partition_scenes(scene: &Scene) -> Result<()> {
+/// Captures a partition line that is being drawn, and links that are blocked in one direction.
+async fn capture_partition_scenes(scene: &Scene) -> Result<()> {
     let page = &scene.page;
     page.click(&by("do-partition")).await?;
     let driver = &page.session.driver;
@@ -377,7 +390,7 @@ async fn partition_scenes(scene: &Scene) -> Result<()> {
         .move_to(800, 380)
         .perform()
         .await?;
-    scene.shoot("cutting").await?;
+    scene.capture("cutting").await?;
     driver
         .action_chain()
         .send_keys("\u{e00c}")
@@ -387,40 +400,40 @@ async fn partition_scenes(scene: &Scene) -> Result<()> {
     let ways = [1, 3, 4, 5].map(|to| (StoreId::new(2), StoreId::new(to)));
     let ways = ways.to_vec();
     page.act(Action::Block { ways }).await?;
-    page.frame_with("a store is mute", |frame| {
+    page.frame_with("the links are blocked", |frame| {
         (!frame.blocked.is_empty()).then_some(())
     })
     .await?;
-    scene.shoot("one-way").await?;
+    scene.capture("one-way").await?;
     page.act(Action::Heal).await.map(drop)
 }
 
 #[tokio::test]
 async fn capture_embed() -> Result<()> {
-    run_exclusive(|bench| async move {
+    run_exclusive(|fixture| async move {
         ensure!(
-            bench.kind == Kind::Chromium,
-            "photographs are taken in Chromium"
+            fixture.kind == Kind::Chromium,
+            "screenshots require Chromium"
         );
-        let session = bench.browser(&Options::default()).await?;
+        let session = fixture.browser(&Options::default()).await?;
         for size in [(720, 420), (390, 420)] {
             for (theme, lang) in [("light", "en"), ("dark", "zh")] {
                 let suffix = format!("{}-{theme}", size.0);
                 let query =
                     format!("/?hooks=1&embed=1&stores=3&theme={theme}&lang={lang}{ONE_REGION}");
-                let page = Page::new(session.clone(), &bench.server.url(&query));
+                let page = Page::new(session.clone(), &fixture.server.url(&query));
                 let scene = Scene { page, suffix, size };
                 scene.resize().await?;
                 let page = &scene.page;
                 page.open().await?;
                 let leader = page.leader().await?.id;
                 page.put("apple", "red").await?;
-                busy(page).await?;
-                scene.shoot("embed").await?;
+                generate_traffic(page).await?;
+                scene.capture("embed").await?;
                 page.crash(leader).await?;
                 page.wait_for_state(leader, &ProcessStatus::Crashed).await?;
                 page.leader().await?;
-                scene.shoot("embed-crashed").await?;
+                scene.capture("embed-crashed").await?;
                 page.start(leader).await?;
                 page.wait_for_convergence().await?;
             }
@@ -432,21 +445,21 @@ async fn capture_embed() -> Result<()> {
 
 #[tokio::test]
 async fn capture_multiple_regions() -> Result<()> {
-    run_exclusive(|bench| async move {
+    run_exclusive(|fixture| async move {
         ensure!(
-            bench.kind == Kind::Chromium,
-            "photographs are taken in Chromium"
+            fixture.kind == Kind::Chromium,
+            "screenshots require Chromium"
         );
-        let session = bench.browser(&Options::default()).await?;
+        let session = fixture.browser(&Options::default()).await?;
         for size in SIZES {
             for (theme, lang) in [("light", "en"), ("dark", "zh")] {
                 let suffix = format!("{}-{theme}", size.0);
                 let cluster = format!("shots-regions-{suffix}");
                 let query = format!("/?hooks=1&cluster={cluster}&theme={theme}&lang={lang}");
-                let page = Page::new(session.clone(), &bench.server.url(&query));
+                let page = Page::new(session.clone(), &fixture.server.url(&query));
                 let scene = Scene { page, suffix, size };
                 scene.resize().await?;
-                region_scenes(&scene).await?;
+                capture_region_scenes(&scene).await?;
             }
         }
         Ok(())

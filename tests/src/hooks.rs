@@ -1,4 +1,4 @@
-//! `?hooks=1`: lets scripts of end-to-end tests talk to the conductor. They exchange JSON text, so
+//! `?hooks=1`: lets end-to-end test scripts call the conductor. They exchange JSON text, so
 //! that 64-bit hashes stay exact. The page's side is [`app::platform::hooks`].
 
 use std::{cell::RefCell, collections::BTreeMap, rc::Rc};
@@ -10,68 +10,68 @@ use serde::{Serialize, de::DeserializeOwned};
 use types::{codec, frame::Frame};
 use wasm_bindgen::{JsCast, JsValue, closure::Closure};
 
-/// A request that waits for its answer.
+/// Requests that are waiting for a response.
 #[derive(Default)]
-struct Waiting {
-    next: RequestId,
+struct PendingRequests {
+    last_id: RequestId,
     resolvers: BTreeMap<RequestId, Function>,
 }
 
-/// The connection through the page.
+/// The connection to the conductor, relayed by the page.
 #[derive(Clone)]
 struct Port {
     page: Object,
-    waiting: Rc<RefCell<Waiting>>,
+    pending: Rc<RefCell<PendingRequests>>,
 }
 
 /// Defines `window.playground`.
 pub fn install() {
     let window = js_sys::global();
-    let page = get(&window, PORT);
+    let page = get_property(&window, PORT);
     let port = Port {
         page: page.unchecked_into(),
-        waiting: Rc::default(),
+        pending: Rc::default(),
     };
     let object = Object::new();
-    port.method(&object, "act", |id, action| ToConductor::Act { id, action });
-    port.method(&object, "query", |id, query| ToConductor::Query {
+    port.define_request(&object, "act", |id, action| ToConductor::Act { id, action });
+    port.define_request(&object, "query", |id, query| ToConductor::Query {
         id,
         query,
     });
-    port.method(&object, "replay", |id, job| ToConductor::Replay { id, job });
-    port.order(&object, "endReplay", |()| ToConductor::EndReplay);
-    port.order(&object, "run", ToConductor::Run);
-    port.order(&object, "hook", ToConductor::Hook);
-    let from = port.clone();
-    let frame = Closure::<dyn Fn() -> String>::new(move || json(&from.frame()));
-    put(&object, "frame", &frame.into_js_value());
-    put(&object, "build", &JsValue::from_str(BUILD));
+    port.define_request(&object, "replay", |id, job| ToConductor::Replay { id, job });
+    port.define_notification(&object, "endReplay", |()| ToConductor::EndReplay);
+    port.define_notification(&object, "run", ToConductor::Run);
+    port.define_notification(&object, "hook", ToConductor::Hook);
+    let frame_port = port.clone();
+    let frame = Closure::<dyn Fn() -> String>::new(move || to_json(&frame_port.frame()));
+    set_property(&object, "frame", &frame.into_js_value());
+    set_property(&object, "build", &JsValue::from_str(BUILD));
     let receive = Closure::<dyn Fn(ArrayBuffer)>::new({
         let port = port.clone();
         move |bytes: ArrayBuffer| port.receive(&bytes)
     });
-    put(&port.page, "receive", &receive.into_js_value());
-    put(&window, "playground", &object);
+    set_property(&port.page, "receive", &receive.into_js_value());
+    set_property(&window, "playground", &object);
 }
 
 impl Port {
     fn send(&self, message: &ToConductor) {
         let bytes = Uint8Array::from(codec::encode(message).as_slice()).buffer();
-        let send: Function = get(&self.page, "send").unchecked_into();
+        let send: Function = get_property(&self.page, "send").unchecked_into();
         let _ = send.call1(&JsValue::NULL, &bytes);
     }
 
-    /// The newest frame.
+    /// Returns the latest frame.
     fn frame(&self) -> Option<Box<Frame>> {
-        let bytes: ArrayBuffer = get(&self.page, "frame").dyn_into().ok()?;
-        match read(&bytes)? {
+        let bytes: ArrayBuffer = get_property(&self.page, "frame").dyn_into().ok()?;
+        match decode(&bytes)? {
             FromConductor::Frame(frame) => Some(frame),
             _ => None,
         }
     }
 
     fn receive(&self, bytes: &ArrayBuffer) {
-        match read(bytes) {
+        match decode(bytes) {
             Some(FromConductor::Acted { id, result }) => self.resolve(id, &result),
             Some(FromConductor::Answer { id, result }) => self.resolve(id, &result),
             Some(FromConductor::Replay { id, result }) => self.resolve(id, &result),
@@ -79,48 +79,49 @@ impl Port {
         }
     }
 
-    fn resolve<T: Serialize>(&self, ask: RequestId, result: &T) {
-        let resolver = self.waiting.borrow_mut().resolvers.remove(&ask);
+    fn resolve<T: Serialize>(&self, id: RequestId, result: &T) {
+        let resolver = self.pending.borrow_mut().resolvers.remove(&id);
         if let Some(resolver) = resolver {
-            let _ = resolver.call1(&JsValue::NULL, &JsValue::from_str(&json(result)));
+            let _ = resolver.call1(&JsValue::NULL, &JsValue::from_str(&to_json(result)));
         }
     }
 
-    fn method<T: DeserializeOwned + 'static>(
+    /// Defines a method whose promise resolves with the conductor's response.
+    fn define_request<T: DeserializeOwned + 'static>(
         &self,
         object: &Object,
         name: &str,
         message: fn(RequestId, T) -> ToConductor,
     ) {
         let port = self.clone();
-        let method = Closure::<dyn Fn(String) -> Promise>::new(move |text: String| {
+        let closure = Closure::<dyn Fn(String) -> Promise>::new(move |text: String| {
             let content = match serde_json::from_str(&text) {
                 Ok(content) => content,
                 Err(error) => return Promise::reject(&JsValue::from_str(&error.to_string())),
             };
-            let ask = {
-                let mut waiting = port.waiting.borrow_mut();
-                waiting.next = (waiting.next + 1) & !FIRST_REQUEST_ID;
-                FIRST_REQUEST_ID | waiting.next
+            let id = {
+                let mut pending = port.pending.borrow_mut();
+                pending.last_id = (pending.last_id + 1) & !FIRST_REQUEST_ID;
+                FIRST_REQUEST_ID | pending.last_id
             };
             let promise = Promise::new(&mut |resolve, _| {
-                port.waiting.borrow_mut().resolvers.insert(ask, resolve);
+                port.pending.borrow_mut().resolvers.insert(id, resolve);
             });
-            port.send(&message(ask, content));
+            port.send(&message(id, content));
             promise
         });
-        put(object, name, &method.into_js_value());
+        set_property(object, name, &closure.into_js_value());
     }
 
-    /// A method that is done as soon as its message was sent.
-    fn order<T: DeserializeOwned + 'static>(
+    /// Defines a method whose promise resolves as soon as the message is sent.
+    fn define_notification<T: DeserializeOwned + 'static>(
         &self,
         object: &Object,
         name: &str,
         message: fn(T) -> ToConductor,
     ) {
         let port = self.clone();
-        let method =
+        let closure =
             Closure::<dyn Fn(String) -> Promise>::new(
                 move |text: String| match serde_json::from_str(&text) {
                     Ok(content) => {
@@ -130,22 +131,22 @@ impl Port {
                     Err(error) => Promise::reject(&JsValue::from_str(&error.to_string())),
                 },
             );
-        put(object, name, &method.into_js_value());
+        set_property(object, name, &closure.into_js_value());
     }
 }
 
-fn read(bytes: &ArrayBuffer) -> Option<FromConductor> {
+fn decode(bytes: &ArrayBuffer) -> Option<FromConductor> {
     codec::decode(&Uint8Array::new(bytes).to_vec()).ok()
 }
 
-fn json<T: Serialize>(value: &T) -> String {
+fn to_json<T: Serialize>(value: &T) -> String {
     serde_json::to_string(value).unwrap_or_else(|error| format!("{{\"json\":\"{error}\"}}"))
 }
 
-fn get(object: &Object, name: &str) -> JsValue {
+fn get_property(object: &Object, name: &str) -> JsValue {
     Reflect::get(object, &JsValue::from_str(name)).unwrap_or_default()
 }
 
-fn put(object: &Object, name: &str, value: &JsValue) {
+fn set_property(object: &Object, name: &str, value: &JsValue) {
     let _ = Reflect::set(object, &JsValue::from_str(name), value);
 }

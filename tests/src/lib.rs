@@ -1,4 +1,4 @@
-//! The harness of the suites that control the built page from outside.
+//! Shared harness for the test suites that drive the built page in a browser.
 
 #[cfg(not(target_arch = "wasm32"))]
 pub mod harness;

@@ -38,29 +38,32 @@ fn write(cycle: u64, mut ops: Vec<RowOp>) -> DiskWrite {
 }
 
 /// Opens the database `name` and wipes it.
-async fn fresh(name: &str) -> Disk {
-    let disk = Disk::create(name).await.expect("a fresh database opens");
-    disk.wipe().await.expect("a database can be wiped");
+async fn create_empty_disk(name: &str) -> Disk {
+    let disk = Disk::create(name).await.expect("create database");
+    disk.wipe().await.expect("wipe database");
     disk
 }
 
-async fn reopened(name: &str) -> DiskImage {
+async fn reopen_and_load(name: &str) -> DiskImage {
     let disk = Disk::open(name, Durability::Relaxed).await;
-    disk.expect("it opens").load().await.expect("it loads")
+    disk.expect("open database")
+        .load()
+        .await
+        .expect("load disk image")
 }
 
 /// Writes a raw record, bypassing the row encoding.
-async fn put_hostile(name: &str, table: Table, key: &JsValue, value: &JsValue) {
-    let database = Database::open(name).await.expect("it opens");
+async fn put_raw_record(name: &str, table: Table, key: &JsValue, value: &JsValue) {
+    let database = Database::open(name).await.expect("open database");
     let transaction = database
         .write(&[table.name()], Durability::Relaxed)
-        .expect("a transaction opens");
+        .expect("begin transaction");
     transaction
         .table(table.name())
-        .expect("the table is there")
+        .expect("open table")
         .put(value, Some(key))
-        .expect("a put is accepted");
-    transaction.end().await.expect("it commits");
+        .expect("queue put request");
+    transaction.end().await.expect("commit transaction");
 }
 
 fn values(image: &DiskImage) -> Vec<(&RowKey, &[u8])> {
@@ -71,7 +74,7 @@ fn values(image: &DiskImage) -> Vec<(&RowKey, &[u8])> {
 
 #[wasm_bindgen_test]
 async fn writes_survive_reopen() {
-    let disk = fresh("rp/test/reopen").await;
+    let disk = create_empty_disk("rp/test/reopen").await;
     let mut model = MemoryDisk::new();
     let writes = [
         write(1, vec![put(b"a", b"1"), put(b"b", b"\0\xff")]),
@@ -85,99 +88,104 @@ async fn writes_survive_reopen() {
         ),
     ];
     for write in &writes {
-        disk.write(write).await.expect("a write is carried out");
+        disk.write(write).await.expect("write rows");
         model.apply(write);
         assert_eq!(disk.load().await, Ok(model.image()));
     }
     drop(disk);
-    assert_eq!(reopened("rp/test/reopen").await, model.image());
+    assert_eq!(reopen_and_load("rp/test/reopen").await, model.image());
 }
 
 #[wasm_bindgen_test]
 async fn write_with_strict_durability_succeeds() {
-    drop(fresh("rp/test/strict").await);
+    drop(create_empty_disk("rp/test/strict").await);
     let disk = Disk::open("rp/test/strict", Durability::Strict).await;
-    let disk = disk.expect("it opens");
-    let only = write(1, vec![put(b"k", b"v")]);
-    assert_eq!(disk.write(&only).await, Ok(()));
-    let image = disk.load().await.expect("it loads");
+    let disk = disk.expect("open database");
+    let first = write(1, vec![put(b"k", b"v")]);
+    assert_eq!(disk.write(&first).await, Ok(()));
+    let image = disk.load().await.expect("load disk image");
     assert_eq!(rows::last_cycle(&image), Ok(Cycle::new(1)));
 }
 
 #[wasm_bindgen_test]
 async fn aborted_transaction_changes_nothing() {
     let name = "rp/test/atomic";
-    let disk = fresh(name).await;
+    let disk = create_empty_disk(name).await;
     disk.write(&write(1, vec![put(b"a", b"old")]))
         .await
-        .expect("written");
+        .expect("write rows");
     let before = disk.load().await;
-    let database = Database::open(name).await.expect("it opens");
+    let database = Database::open(name).await.expect("open database");
     let tables = [Table::Data.name(), Table::Meta.name()];
     let transaction = database
         .write(&tables, Durability::Relaxed)
-        .expect("a transaction opens");
+        .expect("begin transaction");
     for (table, key) in [
         (Table::Data, data_key(b"a")),
         (Table::Meta, RowKey::LastCycle),
     ] {
-        let table = transaction.table(table.name()).expect("it is there");
+        let table = transaction.table(table.name()).expect("open table");
         table
             .put(&JsValue::from_str("torn"), Some(&key_to_js(&key)))
-            .expect("a put is accepted");
+            .expect("queue put request");
     }
     transaction.abort();
-    let ended = transaction.end().await;
-    assert!(matches!(ended, Err(DiskError::Refused { .. })), "{ended:?}");
+    let result = transaction.end().await;
+    assert!(
+        matches!(result, Err(DiskError::Refused { .. })),
+        "{result:?}"
+    );
     assert_eq!(disk.load().await, before);
 }
 
 #[wasm_bindgen_test]
 async fn concurrent_reader_never_sees_partial_write() {
     let name = "rp/test/between";
-    let disk = fresh(name).await;
+    let disk = create_empty_disk(name).await;
     let other = Disk::open(name, Durability::Relaxed)
         .await
-        .expect("it opens");
+        .expect("open database");
     let keys: Vec<Vec<u8>> = (0..500_u32).map(|n| n.to_be_bytes().to_vec()).collect();
-    let all = |value: &[u8]| keys.iter().map(|key| put(key, value)).collect::<Vec<_>>();
-    disk.write(&write(1, all(b"one"))).await.expect("written");
-    let second = write(2, all(b"two"));
+    let put_all = |value: &[u8]| keys.iter().map(|key| put(key, value)).collect::<Vec<_>>();
+    disk.write(&write(1, put_all(b"one")))
+        .await
+        .expect("write rows");
+    let second = write(2, put_all(b"two"));
     let both = futures_util::future::join(disk.write(&second), other.load());
     let (written, seen) = both.await;
     assert_eq!(written, Ok(()));
-    let seen = seen.expect("it loads");
+    let seen = seen.expect("load disk image");
     let values: std::collections::BTreeSet<&[u8]> = values(&seen)
         .into_iter()
         .filter(|(key, _)| key.table() == Table::Data)
         .map(|(_, value)| value)
         .collect();
-    assert_eq!(values.len(), 1, "a reader saw half of a write");
+    assert_eq!(values.len(), 1, "a reader saw a partial write");
 }
 
 #[wasm_bindgen_test]
 async fn write_succeeds_after_aborted_transaction() {
     let name = "rp/test/again";
-    let disk = fresh(name).await;
-    let database = Database::open(name).await.expect("it opens");
+    let disk = create_empty_disk(name).await;
+    let database = Database::open(name).await.expect("open database");
     // The key already exists, so `add` fails and aborts the transaction.
     disk.write(&write(1, vec![put(b"a", b"1")]))
         .await
-        .expect("written");
+        .expect("write rows");
     let transaction = database
         .write(&[Table::Data.name()], Durability::Relaxed)
-        .expect("a transaction opens");
-    let table = transaction.table(Table::Data.name()).expect("it is there");
+        .expect("begin transaction");
+    let table = transaction.table(Table::Data.name()).expect("open table");
     let added = table.add(&JsValue::NULL, Some(&key_to_js(&data_key(b"a"))));
-    added.expect("an add is accepted, and fails later");
-    let ended = transaction.end().await;
-    let Err(DiskError::Refused { reason, .. }) = ended else {
-        panic!("it was committed: {ended:?}");
+    added.expect("queue add request");
+    let result = transaction.end().await;
+    let Err(DiskError::Refused { reason, .. }) = result else {
+        panic!("expected the transaction to abort, got {result:?}");
     };
     assert!(reason.contains("ConstraintError"), "{reason}");
-    let again = write(2, vec![put(b"a", b"2")]);
-    assert_eq!(disk.write(&again).await, Ok(()));
-    let image = disk.load().await.expect("it loads");
+    let retry = write(2, vec![put(b"a", b"2")]);
+    assert_eq!(disk.write(&retry).await, Ok(()));
+    let image = disk.load().await.expect("load disk image");
     assert_eq!(rows::last_cycle(&image), Ok(Cycle::new(2)));
 }
 
@@ -189,7 +197,7 @@ async fn newer_schema_is_rejected() {
     drop(
         Database::create(name, newer, &["meta", "of_the_future"])
             .await
-            .expect("made"),
+            .expect("create database"),
     );
     let expected = DiskError::Newer {
         found: newer,
@@ -213,7 +221,7 @@ async fn open_does_not_create_missing_database() {
         assert_eq!(opened.err(), Some(DiskError::NoDatabase));
     }
     if let Existing::Names(names) = Database::existing().await {
-        assert!(!names.iter().any(|there| there == name), "{names:?}");
+        assert!(!names.iter().any(|existing| existing == name), "{names:?}");
     }
 }
 
@@ -223,7 +231,7 @@ async fn database_with_missing_table_is_rejected() {
     drop(
         Database::create(name, DISK_VERSION, &["meta", "something"])
             .await
-            .expect("made"),
+            .expect("create database"),
     );
     let opened = Disk::open(name, Durability::Relaxed).await;
     let table = Table::RaftLog;
@@ -233,37 +241,37 @@ async fn database_with_missing_table_is_rejected() {
 #[wasm_bindgen_test]
 async fn malformed_rows_return_errors() {
     let name = "rp/test/hostile";
-    let good = value(&[("bytes", bytes(b"x")), ("crc", JsValue::from(1))]);
+    let valid = js_object(&[("bytes", js_bytes(b"x")), ("crc", JsValue::from(1))]);
     let region = js_sys::Array::of1(&JsValue::from(1)).into();
     let cases: Vec<(Table, JsValue, JsValue)> = vec![
-        (Table::Meta, JsValue::from_str("stranger"), good.clone()),
-        (Table::Meta, JsValue::from(7), good.clone()),
-        (Table::RaftState, JsValue::from_str("x"), good.clone()),
+        (Table::Meta, JsValue::from_str("stranger"), valid.clone()),
+        (Table::Meta, JsValue::from(7), valid.clone()),
+        (Table::RaftState, JsValue::from_str("x"), valid.clone()),
         (
             Table::RaftState,
             js_sys::Array::of1(&JsValue::from(-1)).into(),
-            good.clone(),
+            valid.clone(),
         ),
         (
             Table::RaftState,
             js_sys::Array::of1(&JsValue::from(0.5)).into(),
-            good.clone(),
+            valid.clone(),
         ),
         (
             Table::RaftState,
             js_sys::Array::of1(&JsValue::from(1e300)).into(),
-            good.clone(),
+            valid.clone(),
         ),
-        (Table::RaftLog, region, good.clone()),
+        (Table::RaftLog, region, valid.clone()),
         (
             Table::Data,
-            js_sys::Array::of2(&"nonsense".into(), &bytes(b"k")).into(),
-            good.clone(),
+            js_sys::Array::of2(&"nonsense".into(), &js_bytes(b"k")).into(),
+            valid.clone(),
         ),
         (
             Table::Data,
             js_sys::Array::of2(&"default".into(), &"text".into()).into(),
-            good.clone(),
+            valid.clone(),
         ),
         (
             Table::Meta,
@@ -271,65 +279,67 @@ async fn malformed_rows_return_errors() {
             JsValue::from_str("text"),
         ),
         (Table::Meta, JsValue::from_str("ident"), JsValue::NULL),
-        (Table::Meta, JsValue::from_str("ident"), value(&[])),
+        (Table::Meta, JsValue::from_str("ident"), js_object(&[])),
         (
             Table::Meta,
             JsValue::from_str("ident"),
-            value(&[("bytes", JsValue::from(1))]),
+            js_object(&[("bytes", JsValue::from(1))]),
         ),
         (
             Table::Meta,
             JsValue::from_str("ident"),
-            value(&[("bytes", bytes(b"x"))]),
+            js_object(&[("bytes", js_bytes(b"x"))]),
         ),
         (
             Table::Meta,
             JsValue::from_str("ident"),
-            value(&[("bytes", bytes(b"x")), ("crc", JsValue::from(1e12))]),
+            js_object(&[("bytes", js_bytes(b"x")), ("crc", JsValue::from(1e12))]),
         ),
     ];
     for (table, key, value) in cases {
-        let disk = fresh(name).await;
-        put_hostile(name, table, &key, &value).await;
+        let disk = create_empty_disk(name).await;
+        put_raw_record(name, table, &key, &value).await;
         let loaded = disk.load().await;
         let Err(error @ DiskError::BadRow { .. }) = loaded else {
-            panic!("{key:?} {value:?} passed: {loaded:?}");
+            panic!("expected BadRow for {key:?} {value:?}, got {loaded:?}");
         };
         let stop = error.into_stop();
         assert!(matches!(stop, Some(Stop::CorruptRow { table: t, .. }) if t == table));
     }
 }
 
-fn value(properties: &[(&str, JsValue)]) -> JsValue {
+fn js_object(properties: &[(&str, JsValue)]) -> JsValue {
     worker::js::object(properties).into()
 }
 
-fn bytes(bytes: &[u8]) -> JsValue {
+fn js_bytes(bytes: &[u8]) -> JsValue {
     js_sys::Uint8Array::from(bytes).into()
 }
 
 #[wasm_bindgen_test]
 async fn hook_row_is_excluded_from_disk_image() {
     let name = "rp/test/hook";
-    let disk = fresh(name).await;
-    disk.write(&write(1, Vec::new())).await.expect("written");
+    let disk = create_empty_disk(name).await;
+    disk.write(&write(1, Vec::new())).await.expect("write rows");
     let before = disk.load().await;
-    disk.mark(1).await.expect("a mark is written");
+    disk.mark(1).await.expect("write hook row");
     assert_eq!(disk.load().await, before);
-    let database = Database::open(name).await.expect("it opens");
-    let transaction = database.read(&[Table::Meta.name()]).expect("it opens");
-    let table = transaction.table(Table::Meta.name()).expect("it is there");
+    let database = Database::open(name).await.expect("open database");
+    let transaction = database
+        .read(&[Table::Meta.name()])
+        .expect("begin transaction");
+    let table = transaction.table(Table::Meta.name()).expect("open table");
     let count = table.count(Some(idb::Query::Key(JsValue::from_str(HOOK_KEY))));
-    let count = count.expect("a count is accepted");
-    transaction.end().await.expect("it ends");
-    let count = idb::Request::result(&count).expect("it has a result");
-    assert_eq!(count.as_f64(), Some(1.0), "the mark is not in the database");
+    let count = count.expect("queue count request");
+    transaction.end().await.expect("commit transaction");
+    let count = idb::Request::result(&count).expect("read count result");
+    assert_eq!(count.as_f64(), Some(1.0), "the hook row is missing");
 }
 
 #[wasm_bindgen_test]
 async fn delete_range_is_half_open() {
     let name = "rp/test/range";
-    let disk = fresh(name).await;
+    let disk = create_empty_disk(name).await;
     let mut model = MemoryDisk::new();
     let log = |region, first| RowKey::RaftLog {
         region: RegionId::new(region),
@@ -361,7 +371,7 @@ async fn delete_range_is_half_open() {
         write(5, vec![range(log(1, 0), log(2, 0)), row(log(1, 7))]),
     ];
     for write in &writes {
-        disk.write(write).await.expect("a write is carried out");
+        disk.write(write).await.expect("write rows");
         model.apply(write);
         assert_eq!(
             disk.load().await,
@@ -375,7 +385,7 @@ async fn delete_range_is_half_open() {
 #[wasm_bindgen_test]
 async fn rows_load_in_row_key_order() {
     let name = "rp/test/order";
-    let disk = fresh(name).await;
+    let disk = create_empty_disk(name).await;
     let region = RegionId::new;
     let mut keys = vec![RowKey::StoreIdent, RowKey::LastCycle];
     for id in [1, 2, 10, 255, 256, 1 << 40] {
@@ -409,19 +419,19 @@ async fn rows_load_in_row_key_order() {
             keys.push(RowKey::Data { cf, key });
         }
     }
-    let any = rows::encode(data_key(b""), &rows::Content::Data(Bytes::new())).value;
+    let row_value = rows::encode(data_key(b""), &rows::Content::Data(Bytes::new())).value;
     // Write the rows in reverse to show that insertion order does not matter.
     let puts = keys.iter().rev().map(|key| {
-        let (key, value) = (key.clone(), any.clone());
+        let (key, value) = (key.clone(), row_value.clone());
         RowOp::Put(Row { key, value })
     });
     let ops = puts.collect();
     let cycle = Cycle::new(1);
     disk.write(&DiskWrite { cycle, ops })
         .await
-        .expect("written");
+        .expect("write rows");
     keys.sort();
-    let image = disk.load().await.expect("it loads");
+    let image = disk.load().await.expect("load disk image");
     let found: Vec<RowKey> = image.rows.into_iter().map(|row| row.key).collect();
     assert_eq!(found, keys);
 }
@@ -429,69 +439,75 @@ async fn rows_load_in_row_key_order() {
 #[wasm_bindgen_test]
 async fn externally_cleared_disk_is_not_treated_as_new() {
     let name = "rp/test/emptied";
-    let disk = fresh(name).await;
+    let disk = create_empty_disk(name).await;
     assert_eq!(disk.load().await, Ok(DiskImage::default()));
-    let database = Database::open(name).await.expect("it opens");
+    let database = Database::open(name).await.expect("open database");
     let meta = [Table::Meta.name()];
     let transaction = database.write(&meta, Durability::Relaxed);
-    let transaction = transaction.expect("a transaction opens");
-    let table = transaction.table(meta[0]).expect("it is there");
-    table.clear().expect("a clear is accepted");
-    transaction.end().await.expect("it commits");
+    let transaction = transaction.expect("begin transaction");
+    let table = transaction.table(meta[0]).expect("open table");
+    table.clear().expect("queue clear request");
+    transaction.end().await.expect("commit transaction");
     for disk in [
         Disk::open(name, Durability::Relaxed).await,
         Disk::create(name).await,
     ] {
-        let loaded = disk.expect("it opens").load().await;
+        let loaded = disk.expect("open database").load().await;
         assert_eq!(loaded, Err(DiskError::Emptied));
     }
-    disk.wipe().await.expect("wiped");
+    disk.wipe().await.expect("wipe database");
     assert_eq!(disk.load().await, Ok(DiskImage::default()));
 }
 
 #[wasm_bindgen_test]
 async fn deleted_database_is_recreated_empty() {
     let name = "rp/test/deleted";
-    let disk = fresh(name).await;
+    let disk = create_empty_disk(name).await;
     disk.write(&write(1, vec![put(b"a", b"1")]))
         .await
-        .expect("written");
+        .expect("write rows");
     drop(disk);
-    Database::delete(name).await.expect("deleted");
+    Database::delete(name).await.expect("delete database");
     assert_eq!(Disk::upgrade(name).await.err(), Some(DiskError::NoDatabase));
-    let disk = Disk::create(name).await.expect("made");
+    let disk = Disk::create(name).await.expect("create database");
     assert_eq!(disk.load().await, Ok(DiskImage::default()));
 }
 
 #[wasm_bindgen_test]
 async fn wiped_disk_is_empty_and_writable() {
     let name = "rp/test/wipe";
-    let disk = fresh(name).await;
+    let disk = create_empty_disk(name).await;
     disk.write(&write(1, vec![put(b"a", b"1")]))
         .await
-        .expect("written");
-    disk.wipe().await.expect("wiped");
+        .expect("write rows");
+    disk.wipe().await.expect("wipe database");
     assert_eq!(disk.load().await, Ok(DiskImage::default()));
     disk.write(&write(1, vec![put(b"b", b"2")]))
         .await
-        .expect("written");
-    assert_eq!(reopened(name).await.rows.len(), 2);
+        .expect("write rows");
+    assert_eq!(reopen_and_load(name).await.rows.len(), 2);
 }
 
 #[wasm_bindgen_test]
 async fn lock_is_exclusive_and_released_on_drop() {
     let name = "rp/test/lock";
     let first = locks::hold(name, LockMode::Wait, || {}).await;
-    let first = first.expect("there are locks").expect("it is free");
+    let first = first.expect("request lock").expect("lock should be free");
     let second = locks::hold(name, LockMode::IfFree, || {}).await;
-    assert!(second.expect("there are locks").is_none(), "held twice");
+    assert!(
+        second.expect("request lock").is_none(),
+        "lock was granted twice"
+    );
     let third = locks::hold(name, LockMode::WaitFor(50), || {}).await;
-    assert!(third.expect("there are locks").is_none(), "held twice");
+    assert!(
+        third.expect("request lock").is_none(),
+        "lock was granted twice"
+    );
     drop(first);
     let fourth = locks::hold(name, LockMode::Wait, || {}).await;
     assert!(
-        fourth.expect("there are locks").is_some(),
-        "never free again"
+        fourth.expect("request lock").is_some(),
+        "lock was not released"
     );
 }
 
@@ -499,18 +515,18 @@ async fn lock_is_exclusive_and_released_on_drop() {
 async fn stolen_lock_notifies_holder() {
     let name = "rp/test/theft";
     let stolen = std::rc::Rc::new(std::cell::Cell::new(false));
-    let told = std::rc::Rc::clone(&stolen);
-    let first = locks::hold(name, LockMode::Wait, move || told.set(true)).await;
-    let first = first.expect("there are locks").expect("it is free");
+    let flag = std::rc::Rc::clone(&stolen);
+    let first = locks::hold(name, LockMode::Wait, move || flag.set(true)).await;
+    let first = first.expect("request lock").expect("lock should be free");
     let thief = locks::hold(name, LockMode::Steal, || {}).await;
-    let thief = thief.expect("there are locks").expect("not stolen");
+    let thief = thief.expect("request lock").expect("steal should succeed");
     gloo_timers::future::TimeoutFuture::new(20).await;
-    assert!(stolen.get(), "nobody was told");
+    assert!(stolen.get(), "the holder was not notified");
     drop(first);
     let free = locks::hold(name, LockMode::IfFree, || {}).await;
     assert!(
-        free.expect("there are locks").is_none(),
-        "dropped the thief's lock"
+        free.expect("request lock").is_none(),
+        "dropping the old guard released the stolen lock"
     );
     drop(thief);
 }

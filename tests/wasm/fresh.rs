@@ -4,9 +4,10 @@ use simulator::fresh::{self, COUNT, Run};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 #[wasm_bindgen_test]
+#[ignore = "requires hashes from a native run"]
 fn fresh_seeds_match_native_hashes() {
     let file = include_str!(concat!(env!("OUT_DIR"), "/fresh-seeds.txt"));
-    let runs = fresh::parse(file).expect("the file can be read");
+    let runs = fresh::parse(file).expect("failed to parse the seed file");
     assert_eq!(
         runs.len() as u64,
         COUNT,

@@ -5,31 +5,31 @@ use simulator::golden::{FILE, Golden, SEEDS};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 /// Checks one batch of 25 seeds against the golden file.
-fn compare(part: usize) {
-    let golden = Golden::parse(FILE).expect("the golden file can be read");
+fn check_batch(batch: usize) {
+    let golden = Golden::parse(FILE).expect("failed to parse the golden file");
     assert_eq!(golden.version, cluster::ENGINE_VERSION);
     assert!(golden.runs.iter().map(|(seed, _)| *seed).eq(SEEDS));
-    let expected = &golden.runs[part * 25..(part + 1) * 25];
-    let here = Golden::run(expected.iter().map(|(seed, _)| *seed));
-    assert_eq!(here.runs, expected);
+    let expected = &golden.runs[batch * 25..(batch + 1) * 25];
+    let actual = Golden::run(expected.iter().map(|(seed, _)| *seed));
+    assert_eq!(actual.runs, expected);
 }
 
 #[wasm_bindgen_test]
 fn seeds_1_to_25_match_golden_hashes() {
-    compare(0);
+    check_batch(0);
 }
 
 #[wasm_bindgen_test]
 fn seeds_26_to_50_match_golden_hashes() {
-    compare(1);
+    check_batch(1);
 }
 
 #[wasm_bindgen_test]
 fn seeds_51_to_75_match_golden_hashes() {
-    compare(2);
+    check_batch(2);
 }
 
 #[wasm_bindgen_test]
 fn seeds_76_to_100_match_golden_hashes() {
-    compare(3);
+    check_batch(3);
 }

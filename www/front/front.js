@@ -58,11 +58,11 @@
     const { loadTexts, preferredLang } = await import(resolveUrl("texts.js"));
     const t = await loadTexts((document.documentElement.lang = preferredLang()));
     const keys = dataset.gone ? ["front-gone", "front-gone-help"] : ["front-title", "front-intro"];
-    const [title, more] = keys.map((key) => t(key, { engine: dataset.gone }));
+    const [title, intro] = keys.map((key) => t(key, { engine: dataset.gone }));
     const main = document.querySelector("main");
-    main.append(createElement("h1", [title]), createElement("p", [more]));
+    main.append(createElement("h1", [title]), createElement("p", [intro]));
     const saved = await savedClusters();
-    const all = [...new Set([...engines, ...saved.keys()])].sort((one, other) => other - one);
+    const all = [...new Set([...engines, ...saved.keys()])].sort((a, b) => b - a);
     const rows = all.map((engine) => engineRow(engine, saved.get(engine) ?? [], t));
     main.append(createElement("ul", rows));
   }

@@ -66,13 +66,13 @@ pub const CASES: [Case; 5] = [
 impl Case {
     /// Looks up a case by name.
     #[must_use]
-    pub fn named(name: &str) -> Option<&'static Self> {
+    pub fn by_name(name: &str) -> Option<&'static Self> {
         CASES.iter().find(|case| case.name == name)
     }
 
     /// Returns the number of operations per pass: committed proposals or group ticks.
     #[must_use]
-    pub fn operations_in_a_pass(&self) -> usize {
+    pub fn operations_per_pass(&self) -> usize {
         match self.work {
             Work::Propose(batch) => self.groups * batch,
             Work::Tick => self.groups,

@@ -8,9 +8,9 @@ use crate::core::{Applied, Core};
 /// The size of a command in bytes.
 const COMMAND_BYTES: usize = 128;
 /// Number of entries between log compactions.
-const COMPACT_EVERY: usize = 1_024;
+const COMPACTION_INTERVAL: usize = 1_024;
 /// Number of entries retained after a compaction.
-const COMPACT_TO: u64 = 64;
+const RETAINED_ENTRIES: u64 = 64;
 
 /// All peers of a case, group by group. The first peer of a group is its leader.
 pub struct Cluster<C: Core> {
@@ -18,8 +18,8 @@ pub struct Cluster<C: Core> {
     peers: Vec<C>,
     applied: Vec<Applied>,
     /// The run queue. Each peer appears at most once.
-    awake: VecDeque<usize>,
-    is_awake: Vec<bool>,
+    run_queue: VecDeque<usize>,
+    is_queued: Vec<bool>,
     /// Outgoing message buffer, reused to avoid an allocation per peer.
     out: Vec<C::Message>,
     host: C::Host,
@@ -37,16 +37,16 @@ impl<C: Core> Cluster<C> {
     #[must_use]
     pub fn new(case: &'static Case) -> Self {
         let count = case.groups * case.voters;
-        let peer = |at: usize| {
-            let id = (at % case.voters) as u64 + 1;
-            C::new(id, case.voters as u64, at as u64 + 1)
+        let peer = |index: usize| {
+            let id = (index % case.voters) as u64 + 1;
+            C::new(id, case.voters as u64, index as u64 + 1)
         };
         let mut cluster = Self {
             case,
             peers: (0..count).map(peer).collect(),
             applied: vec![Applied::default(); count],
-            awake: VecDeque::with_capacity(count),
-            is_awake: vec![false; count],
+            run_queue: VecDeque::with_capacity(count),
+            is_queued: vec![false; count],
             out: Vec::new(),
             host: C::Host::default(),
             proposed: 0,
@@ -54,13 +54,13 @@ impl<C: Core> Cluster<C> {
         };
         for leader in cluster.leaders() {
             cluster.peers[leader].campaign();
-            cluster.wake(leader);
+            cluster.schedule(leader);
         }
-        cluster.settle();
+        cluster.run_until_idle();
         let elected = cluster
             .leaders()
-            .all(|leader| cluster.peers[leader].leads());
-        assert!(elected, "the first of each group leads");
+            .all(|leader| cluster.peers[leader].is_leader());
+        assert!(elected, "the first peer of each group should be the leader");
         cluster
     }
 
@@ -69,7 +69,7 @@ impl<C: Core> Cluster<C> {
     }
 
     /// Runs one pass: submits each group's work and runs until all peers are idle.
-    pub fn pass(&mut self) {
+    pub fn run_pass(&mut self) {
         match self.case.work {
             Work::Propose(batch) => {
                 for leader in self.leaders() {
@@ -77,45 +77,45 @@ impl<C: Core> Cluster<C> {
                     self.proposed += batch as u64;
                     self.peers[leader].propose(Commands {
                         next: first,
-                        left: batch,
+                        remaining: batch,
                     });
-                    self.wake(leader);
+                    self.schedule(leader);
                 }
                 self.uncompacted += batch;
             }
             Work::Tick => {
-                for at in 0..self.peers.len() {
-                    self.peers[at].tick();
-                    self.wake(at);
+                for index in 0..self.peers.len() {
+                    self.peers[index].tick();
+                    self.schedule(index);
                 }
             }
         }
-        self.settle();
-        if self.uncompacted >= COMPACT_EVERY {
+        self.run_until_idle();
+        if self.uncompacted >= COMPACTION_INTERVAL {
             self.uncompacted = 0;
             for peer in &mut self.peers {
-                peer.compact(COMPACT_TO);
+                peer.compact(RETAINED_ENTRIES);
             }
         }
     }
 
-    fn wake(&mut self, at: usize) {
-        if !std::mem::replace(&mut self.is_awake[at], true) {
-            self.awake.push_back(at);
+    fn schedule(&mut self, index: usize) {
+        if !std::mem::replace(&mut self.is_queued[index], true) {
+            self.run_queue.push_back(index);
         }
     }
 
-    fn settle(&mut self) {
+    fn run_until_idle(&mut self) {
         let mut out = std::mem::take(&mut self.out);
-        while let Some(at) = self.awake.pop_front() {
-            self.is_awake[at] = false;
-            let applied = &mut self.applied[at];
-            self.peers[at].drain(&mut self.host, &mut out, applied);
-            let group = at - at % self.case.voters;
+        while let Some(index) = self.run_queue.pop_front() {
+            self.is_queued[index] = false;
+            let applied = &mut self.applied[index];
+            self.peers[index].drain(&mut self.host, &mut out, applied);
+            let group = index - index % self.case.voters;
             for message in out.drain(..) {
-                let to = group + C::receiver(&message) as usize - 1;
+                let to = group + C::recipient(&message) as usize - 1;
                 self.peers[to].step(message);
-                self.wake(to);
+                self.schedule(to);
             }
         }
         self.out = out;
@@ -143,14 +143,14 @@ impl<C: Core> Cluster<C> {
 /// An iterator of distinct commands.
 struct Commands {
     next: u64,
-    left: usize,
+    remaining: usize,
 }
 
 impl Iterator for Commands {
     type Item = Vec<u8>;
 
     fn next(&mut self) -> Option<Vec<u8>> {
-        self.left = self.left.checked_sub(1)?;
+        self.remaining = self.remaining.checked_sub(1)?;
         let mut command = vec![0x5a; COMMAND_BYTES];
         command[..8].copy_from_slice(&self.next.to_le_bytes());
         self.next += 1;
@@ -158,7 +158,7 @@ impl Iterator for Commands {
     }
 
     fn size_hint(&self) -> (usize, Option<usize>) {
-        (self.left, Some(self.left))
+        (self.remaining, Some(self.remaining))
     }
 }
 

@@ -5,9 +5,9 @@ pub const ELECTION_TICKS: u32 = 10;
 /// Heartbeat interval for both implementations, in ticks.
 pub const HEARTBEAT_TICKS: u32 = 1;
 /// Maximum number of in-flight appends per follower, for both implementations.
-pub const APPENDS_IN_FLIGHT: usize = 64;
+pub const MAX_INFLIGHT_APPENDS: usize = 64;
 /// Maximum size of the entries in one append for both implementations, in bytes.
-pub const APPEND_BYTES: u64 = 1 << 20;
+pub const MAX_APPEND_BYTES: u64 = 1 << 20;
 
 /// A Raft peer and its storage.
 pub trait Core {
@@ -21,7 +21,7 @@ pub trait Core {
     /// Starts an election.
     fn campaign(&mut self);
     /// Returns whether this peer is the leader.
-    fn leads(&self) -> bool;
+    fn is_leader(&self) -> bool;
     /// Proposes commands on a leader, in order.
     fn propose(&mut self, batch: impl ExactSizeIterator<Item = Vec<u8>>);
     /// Advances the peer's time by one tick.
@@ -31,7 +31,7 @@ pub trait Core {
     /// Processes all pending work: persists state, sends messages and applies committed entries.
     fn drain(&mut self, host: &mut Self::Host, out: &mut Vec<Self::Message>, applied: &mut Applied);
     /// Returns the ID of the message's recipient.
-    fn receiver(message: &Self::Message) -> u64;
+    fn recipient(message: &Self::Message) -> u64;
     /// Compacts the log and the storage down to the last `keep` entries. The removed entries must
     /// have been applied.
     fn compact(&mut self, keep: u64);

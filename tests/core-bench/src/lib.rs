@@ -32,6 +32,6 @@ pub mod node;
 mod count {
     /// Counts the allocations of both implementations. See [`crate::sample`].
     #[global_allocator]
-    static COUNTING: &stats_alloc::StatsAlloc<std::alloc::System> =
+    static ALLOCATOR: &stats_alloc::StatsAlloc<std::alloc::System> =
         &stats_alloc::INSTRUMENTED_SYSTEM;
 }

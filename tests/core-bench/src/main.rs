@@ -5,13 +5,13 @@ use std::process::ExitCode;
 use std::sync::LazyLock;
 use std::time::Instant;
 
-static BEGAN: LazyLock<Instant> = LazyLock::new(Instant::now);
+static START: LazyLock<Instant> = LazyLock::new(Instant::now);
 
 fn main() -> ExitCode {
-    let words: Vec<String> = std::env::args().skip(1).collect();
-    let result = match words.as_slice() {
+    let args: Vec<String> = std::env::args().skip(1).collect();
+    let result = match args.as_slice() {
         [name, reference, rounds] => run(name, reference, rounds),
-        _ => Err("call it as `core-bench CASE REFERENCE ROUNDS`".to_owned()),
+        _ => Err("usage: core-bench CASE REFERENCE ROUNDS".to_owned()),
     };
     match result {
         Ok(text) => {
@@ -28,8 +28,8 @@ fn main() -> ExitCode {
 fn run(name: &str, reference: &str, rounds: &str) -> Result<String, String> {
     let rounds = rounds
         .parse()
-        .map_err(|error| format!("`{rounds}` rounds: {error}"))?;
-    let now = || BEGAN.elapsed().as_secs_f64();
+        .map_err(|error| format!("invalid round count `{rounds}`: {error}"))?;
+    let now = || START.elapsed().as_secs_f64();
     let samples = core_bench::sample::run(name, reference, rounds, now)?;
     serde_json::to_string(&samples).map_err(|error| error.to_string())
 }

@@ -6,7 +6,7 @@ use wasm_bindgen::prelude::wasm_bindgen;
 extern "C" {
     /// Returns the time in milliseconds, with microsecond precision.
     #[wasm_bindgen(js_namespace = performance, js_name = now)]
-    fn milliseconds() -> f64;
+    fn now_ms() -> f64;
 }
 
 /// Calls [`crate::sample::run`] and returns the samples as a JSON array.
@@ -16,7 +16,7 @@ extern "C" {
 /// Returns a message if the case or the reference is unknown.
 #[wasm_bindgen]
 pub fn run(name: &str, reference: &str, rounds: usize) -> Result<String, String> {
-    let now = || milliseconds() / 1_000.0;
+    let now = || now_ms() / 1_000.0;
     let samples = crate::sample::run(name, reference, rounds, now)?;
     serde_json::to_string(&samples).map_err(|error| error.to_string())
 }

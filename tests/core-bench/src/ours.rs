@@ -3,12 +3,12 @@
 use std::collections::VecDeque;
 
 use bytes::Bytes;
-use raft::{Config, Limits, Instrumentation, RawNode, Ready, Restored, Uninstrumented};
+use raft::{Config, Instrumentation, Limits, RawNode, Ready, Restored, Uninstrumented};
 use types::id::PeerId;
 use types::raft::{Entries, EntryKind, HardState, LogIndex, Message, Role};
 
 use crate::core::{
-    APPEND_BYTES, APPENDS_IN_FLIGHT, Applied, Core, ELECTION_TICKS, HEARTBEAT_TICKS, send,
+    Applied, Core, ELECTION_TICKS, HEARTBEAT_TICKS, MAX_APPEND_BYTES, MAX_INFLIGHT_APPENDS, send,
 };
 
 /// In-memory storage: the log, in the batches (runs) that `Ready` provides, and the hard state.
@@ -48,13 +48,13 @@ impl Disk {
             if excess == 0 {
                 break;
             }
-            let gone = excess.min(first.len());
-            self.truncated = first[gone - 1].index.get();
-            self.count -= gone;
-            if gone == first.len() {
+            let removed = excess.min(first.len());
+            self.truncated = first[removed - 1].index.get();
+            self.count -= removed;
+            if removed == first.len() {
                 self.runs.pop_front();
             } else {
-                *first = first.slice(gone..first.len());
+                *first = first.slice(removed..first.len());
             }
         }
     }
@@ -78,15 +78,15 @@ impl<O: Instrumentation + Default> Core for Ours<O> {
             election_ticks: ELECTION_TICKS,
             heartbeat_ticks: HEARTBEAT_TICKS,
             limits: Limits {
-                in_flight_appends: APPENDS_IN_FLIGHT,
-                append_bytes: APPEND_BYTES as usize,
+                in_flight_appends: MAX_INFLIGHT_APPENDS,
+                append_bytes: MAX_APPEND_BYTES as usize,
                 ..Limits::default()
             },
             seed,
             ..Config::new(PeerId::new(id), voters)
         };
         let node = RawNode::with_instrumentation(config, Restored::default(), O::default())
-            .expect("a good configuration");
+            .expect("config should be valid");
         Self {
             node,
             disk: Disk::default(),
@@ -97,13 +97,15 @@ impl<O: Instrumentation + Default> Core for Ours<O> {
         self.node.campaign();
     }
 
-    fn leads(&self) -> bool {
+    fn is_leader(&self) -> bool {
         self.node.role() == Role::Leader
     }
 
     fn propose(&mut self, batch: impl ExactSizeIterator<Item = Vec<u8>>) {
         for data in batch {
-            self.node.propose(Bytes::from(data)).expect("it leads");
+            self.node
+                .propose(Bytes::from(data))
+                .expect("the leader should accept proposals");
         }
     }
 
@@ -112,7 +114,7 @@ impl<O: Instrumentation + Default> Core for Ours<O> {
     }
 
     fn step(&mut self, message: Message) {
-        self.node.step(message).expect("an honest message");
+        self.node.step(message).expect("failed to step message");
     }
 
     fn drain(&mut self, ready: &mut Ready, out: &mut Vec<Message>, applied: &mut Applied) {
@@ -137,13 +139,15 @@ impl<O: Instrumentation + Default> Core for Ours<O> {
         }
     }
 
-    fn receiver(message: &Message) -> u64 {
+    fn recipient(message: &Message) -> u64 {
         message.to.get()
     }
 
     fn compact(&mut self, keep: u64) {
         self.disk.compact(keep);
         let to = LogIndex::new(self.disk.truncated);
-        self.node.compact(to).expect("it is applied");
+        self.node
+            .compact(to)
+            .expect("compacted entries should be applied");
     }
 }

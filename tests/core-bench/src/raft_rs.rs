@@ -16,21 +16,23 @@ mod disk;
 use raft_rs::eraftpb::{Entry, EntryType};
 use raft_rs::{Config, INVALID_INDEX, RawNode, Storage};
 
-use crate::core::{APPEND_BYTES, APPENDS_IN_FLIGHT, Applied, ELECTION_TICKS, HEARTBEAT_TICKS};
+use crate::core::{
+    Applied, ELECTION_TICKS, HEARTBEAT_TICKS, MAX_APPEND_BYTES, MAX_INFLIGHT_APPENDS,
+};
 
 /// Creates a node on `storage`. There is no seed, because raft-rs draws its election timeouts from
 /// the system RNG.
-fn node<S: Storage>(id: u64, storage: S) -> RawNode<S> {
+fn new_node<S: Storage>(id: u64, storage: S) -> RawNode<S> {
     let config = Config {
         id,
         election_tick: ELECTION_TICKS as usize,
         heartbeat_tick: HEARTBEAT_TICKS as usize,
-        max_size_per_msg: APPEND_BYTES,
-        max_inflight_msgs: APPENDS_IN_FLIGHT,
+        max_size_per_msg: MAX_APPEND_BYTES,
+        max_inflight_msgs: MAX_INFLIGHT_APPENDS,
         ..Config::default()
     };
     let logger = slog::Logger::root(slog::Discard, slog::o!());
-    RawNode::new(&config, storage, &logger).expect("a good configuration")
+    RawNode::new(&config, storage, &logger).expect("config should be valid")
 }
 
 /// Applies the command entries, skipping each leader's initial empty entry.

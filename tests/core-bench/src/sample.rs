@@ -10,13 +10,13 @@ use crate::ours::Ours;
 use crate::raft_rs::documented::RaftRs;
 use crate::raft_rs::lean::RaftRsLean;
 
-/// The warm-up runs `1 / WARM_UP` as many passes as the measurement.
-const WARM_UP: usize = 8;
+/// The warm-up runs `1 / WARM_UP_DIVISOR` as many passes as the measurement.
+const WARM_UP_DIVISOR: usize = 8;
 
 /// The implementation and setup being measured.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Who {
+pub enum Setup {
     /// `crates/core/raft` without instrumentation.
     Ours,
     /// `crates/core/raft` with instrumentation, which checks at run time for replaced rules and
@@ -28,7 +28,7 @@ pub enum Who {
     RaftRsLean,
 }
 
-impl Who {
+impl Setup {
     /// The setups that ours can be compared with, by their serialized names.
     const REFERENCES: [(&str, Self); 3] = [
         ("instrumented", Self::Instrumented),
@@ -36,11 +36,11 @@ impl Who {
         ("raft_rs_lean", Self::RaftRsLean),
     ];
 
-    fn reference(name: &str) -> Result<Self, String> {
+    fn parse_reference(name: &str) -> Result<Self, String> {
         let found = Self::REFERENCES.iter().find(|(known, _)| *known == name);
-        found.map(|(_, who)| *who).ok_or_else(|| {
+        found.map(|(_, setup)| *setup).ok_or_else(|| {
             let names = Self::REFERENCES.map(|(known, _)| known).join(", ");
-            format!("there is no reference `{name}`, only {names}")
+            format!("unknown reference `{name}`, expected one of: {names}")
         })
     }
 }
@@ -49,7 +49,8 @@ impl Who {
 #[derive(Debug, Clone, Serialize)]
 pub struct Sample {
     /// The implementation that was measured.
-    pub who: Who,
+    #[serde(rename = "who")]
+    pub setup: Setup,
     /// The number of measured operations.
     pub operations: u64,
     /// The duration of the measured part.
@@ -76,38 +77,41 @@ pub fn run(
     rounds: usize,
     now: fn() -> f64,
 ) -> Result<Vec<Sample>, String> {
-    let case = Case::named(name).ok_or_else(|| {
+    let case = Case::by_name(name).ok_or_else(|| {
         let names: Vec<&str> = CASES.iter().map(|case| case.name).collect();
-        format!("there is no case `{name}`, only {}", names.join(", "))
+        format!(
+            "unknown case `{name}`, expected one of: {}",
+            names.join(", ")
+        )
     })?;
-    let reference = Who::reference(reference)?;
-    let round = [Who::Ours, reference, reference, Who::Ours];
+    let reference = Setup::parse_reference(reference)?;
+    let round = [Setup::Ours, reference, reference, Setup::Ours];
     // The first round warms up the caches and gives the JIT time to optimize hot code.
     let order = std::iter::repeat_n(round, rounds + 1).flatten();
-    let all = order.map(|who| match who {
-        Who::Ours => sample::<Ours>(who, case, now),
-        Who::Instrumented => sample::<Ours<Instrumented>>(who, case, now),
-        Who::RaftRs => sample::<RaftRs>(who, case, now),
-        Who::RaftRsLean => sample::<RaftRsLean>(who, case, now),
+    let all = order.map(|setup| match setup {
+        Setup::Ours => sample::<Ours>(setup, case, now),
+        Setup::Instrumented => sample::<Ours<Instrumented>>(setup, case, now),
+        Setup::RaftRs => sample::<RaftRs>(setup, case, now),
+        Setup::RaftRsLean => sample::<RaftRsLean>(setup, case, now),
     });
     Ok(all.skip(round.len()).collect())
 }
 
-fn sample<C: Core>(who: Who, case: &'static Case, now: fn() -> f64) -> Sample {
+fn sample<C: Core>(setup: Setup, case: &'static Case, now: fn() -> f64) -> Sample {
     let mut cluster = Cluster::<C>::new(case);
-    for _ in 0..case.passes / WARM_UP {
-        cluster.pass();
+    for _ in 0..case.passes / WARM_UP_DIVISOR {
+        cluster.run_pass();
     }
-    let (allocated, began) = (allocations(), now());
+    let (allocated, started) = (allocations(), now());
     for _ in 0..case.passes {
-        cluster.pass();
+        cluster.run_pass();
     }
-    let seconds = now() - began;
+    let seconds = now() - started;
     let allocations = allocations().zip(allocated).map(|(now, then)| now - then);
     let applied = cluster.applied();
     Sample {
-        who,
-        operations: (case.passes * case.operations_in_a_pass()) as u64,
+        setup,
+        operations: (case.passes * case.operations_per_pass()) as u64,
         seconds,
         allocations,
         applied: applied.count,
@@ -133,7 +137,7 @@ mod tests {
     fn applied<C: Core>(case: &'static Case) -> crate::core::Applied {
         let mut cluster = Cluster::<C>::new(case);
         for _ in 0..30 {
-            cluster.pass();
+            cluster.run_pass();
         }
         cluster.applied()
     }
@@ -155,24 +159,24 @@ mod tests {
 
     #[test]
     fn unknown_case_error_lists_valid_names() {
-        let error = run("singles4", "raft_rs", 1, || 0.0).expect_err("there is none");
+        let error = run("singles4", "raft_rs", 1, || 0.0).expect_err("the name should be rejected");
         assert!(error.contains("singles3, batch3"), "{error}");
     }
 
     #[test]
     fn unknown_reference_error_lists_valid_names() {
-        let error = run("singles3", "etcd", 1, || 0.0).expect_err("there is none");
+        let error = run("singles3", "etcd", 1, || 0.0).expect_err("the name should be rejected");
         assert!(
-            error.ends_with("only instrumented, raft_rs, raft_rs_lean"),
+            error.ends_with("one of: instrumented, raft_rs, raft_rs_lean"),
             "{error}"
         );
     }
 
     #[test]
     fn reference_names_match_serialized_names() {
-        for (name, who) in Who::REFERENCES {
-            let written = serde_json::to_value(who).expect("a name");
-            assert_eq!(written, name);
+        for (name, setup) in Setup::REFERENCES {
+            let serialized = serde_json::to_value(setup).expect("failed to serialize");
+            assert_eq!(serialized, name);
         }
     }
 }

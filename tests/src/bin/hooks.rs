@@ -1,4 +1,4 @@
-//! The program that the tests' server adds to the page. See `tests::hooks`.
+//! The WebAssembly module that the test server adds to the page. See `tests::hooks`.
 
 fn main() {
     #[cfg(target_arch = "wasm32")]

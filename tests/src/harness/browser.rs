@@ -14,14 +14,15 @@ use thirtyfour::action_chain::ActionChain;
 use thirtyfour::{Capabilities, WebDriver};
 use tokio::process::{Child, Command};
 
-use super::processes::{kill_below, load_below, page_memory_below};
+use super::processes::{descendant_cpu_usage, kill_descendants, renderer_memory_mb};
 use super::wait::until;
 
-/// Timeouts for starting and stopping a driver or a browser.
-const START: Duration = Duration::from_secs(60);
-const END: Duration = Duration::from_secs(5);
+/// Timeout for starting a driver or a browser.
+const STARTUP_TIMEOUT: Duration = Duration::from_secs(60);
+/// Timeout for quitting and for collecting artifacts, when the browser may be unresponsive.
+const COMMAND_TIMEOUT: Duration = Duration::from_secs(5);
 /// Timeout for scripts that run in the page.
-const SCRIPT: Duration = Duration::from_secs(60);
+const SCRIPT_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Flags for running Chromium as root, headless and offline.
 const CHROMIUM_FLAGS: &[&str] = &[
@@ -37,14 +38,14 @@ const CHROMIUM_FLAGS: &[&str] = &[
     "--window-size=1440,900",
 ];
 /// Flags that disable background throttling, which only a few tests need.
-const CHROMIUM_AWAKE: &[&str] = &[
+const CHROMIUM_NO_THROTTLING_FLAGS: &[&str] = &[
     "--disable-background-timer-throttling",
     "--disable-backgrounding-occluded-windows",
     "--disable-renderer-backgrounding",
 ];
 
 /// Flags that reduce Chromium's CPU usage while other tests are running.
-const CHROMIUM_CALM: &[&str] = &[
+const CHROMIUM_LOW_CPU_FLAGS: &[&str] = &[
     "--force-prefers-reduced-motion",
     // Tests are too short to benefit from the optimizing WebAssembly compiler.
     "--js-flags=--liftoff-only",
@@ -55,8 +56,8 @@ const CHROMIUM_CALM: &[&str] = &[
     "--in-process-gpu",
 ];
 
-/// Firefox's frame rate when `Options::calm` is set.
-const CALM_FRAMES: u32 = 15;
+/// Firefox's frame rate when `Options::low_cpu` is set.
+const LOW_CPU_FRAME_RATE: u32 = 15;
 
 /// A supported browser.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -79,10 +80,10 @@ pub struct Options {
     /// Use the dark theme instead of the light one.
     pub dark: bool,
     /// Throttle background pages, as Chromium does by default.
-    pub sleepy: bool,
+    pub throttle_background: bool,
     /// Reduce CPU usage. Firefox lowers its frame rate. Chromium has no such setting, so it uses
     /// reduced motion, unoptimized WebAssembly and no spare processes.
-    pub calm: bool,
+    pub low_cpu: bool,
 }
 
 /// A temporary browser profile directory, removed on drop.
@@ -97,12 +98,12 @@ pub struct Session {
     pub driver: WebDriver,
     /// Whether the session is returned to the pool for other tests.
     pub(crate) is_shared: bool,
-    /// Whether the session was started with [`Options::calm`].
-    pub(crate) is_calm: bool,
+    /// Whether the session was started with [`Options::low_cpu`].
+    pub(crate) is_low_cpu: bool,
     log: PathBuf,
     process: Mutex<Child>,
     pid: u32,
-    gone: AtomicBool,
+    closed: AtomicBool,
     _profile: Option<Profile>,
 }
 
@@ -112,7 +113,7 @@ impl Kind {
     /// # Errors
     ///
     /// Fails if the name is unknown.
-    pub fn chosen() -> Result<Self> {
+    pub fn from_env() -> Result<Self> {
         match std::env::var("E2E_BROWSER").as_deref() {
             Ok("chromium") | Err(_) => Ok(Self::Chromium),
             Ok("firefox") => Ok(Self::Firefox),
@@ -129,38 +130,37 @@ impl Kind {
         }
     }
 
-    fn browser(self) -> Result<PathBuf> {
+    fn browser_path(self) -> Result<PathBuf> {
         match self {
-            Self::Chromium => program("CHROMIUM", &["chromium", "chromium-browser"]),
-            Self::Firefox => program("FIREFOX", &["firefox-esr", "firefox"]),
+            Self::Chromium => find_executable("CHROMIUM", &["chromium", "chromium-browser"]),
+            Self::Firefox => find_executable("FIREFOX", &["firefox-esr", "firefox"]),
         }
     }
 
-    fn driver(self) -> Result<PathBuf> {
+    fn driver_path(self) -> Result<PathBuf> {
         match self {
-            Self::Chromium => program("CHROMEDRIVER", &["chromedriver"]),
-            Self::Firefox => program("GECKODRIVER", &["geckodriver"]),
+            Self::Chromium => find_executable("CHROMEDRIVER", &["chromedriver"]),
+            Self::Firefox => find_executable("GECKODRIVER", &["geckodriver"]),
         }
     }
 }
 
 /// Returns the path in the environment variable `variable`, or else the first of `names` on `PATH`.
-fn program(variable: &str, names: &[&str]) -> Result<PathBuf> {
+fn find_executable(variable: &str, names: &[&str]) -> Result<PathBuf> {
     if let Some(path) = std::env::var_os(variable) {
         let path = PathBuf::from(path);
         ensure!(
             path.exists(),
-            "{variable} names {}, which is not there",
+            "{variable} is set to {}, which does not exist",
             path.display()
         );
         return Ok(path);
     }
     let paths = std::env::var_os("PATH").unwrap_or_default();
-    let folders: Vec<PathBuf> = std::env::split_paths(&paths).collect();
+    let dirs: Vec<PathBuf> = std::env::split_paths(&paths).collect();
     let found = names.iter().find_map(|name| {
-        folders
-            .iter()
-            .map(|folder| folder.join(name))
+        dirs.iter()
+            .map(|dir| dir.join(name))
             .find(|path| path.is_file())
     });
     found.ok_or_else(|| {
@@ -178,8 +178,9 @@ impl Profile {
     ///
     /// Fails if the directory cannot be created.
     pub fn new() -> Result<Self> {
-        let folder = tempfile::Builder::new().prefix("rp-e2e-").tempdir();
-        Ok(Self(folder.context("no room for a profile")?))
+        let dir = tempfile::Builder::new().prefix("rp-e2e-").tempdir();
+        let dir = dir.context("failed to create a profile")?;
+        Ok(Self(dir))
     }
 
     /// Returns the profile directory.
@@ -201,7 +202,7 @@ impl Session {
         log: &Path,
         is_shared: bool,
     ) -> Result<Self> {
-        let (path, own) = match &options.profile {
+        let (path, temp_profile) = match &options.profile {
             Some(path) => (path.clone(), None),
             None => {
                 let profile = Profile::new()?;
@@ -213,36 +214,36 @@ impl Session {
             Ok(started) => started,
             Err(_) => start_driver(kind, log).await?,
         };
-        let pid = process.id().context("the driver ended at once")?;
+        let pid = process.id().context("the driver exited immediately")?;
         let capabilities = match kind {
-            Kind::Chromium => chromium(options, &path)?,
-            Kind::Firefox => firefox(options, &path)?,
+            Kind::Chromium => chromium_capabilities(options, &path)?,
+            Kind::Firefox => firefox_capabilities(options, &path)?,
         };
         let url = format!("http://127.0.0.1:{port}");
-        let builder = WebDriver::builder(url, capabilities).request_timeout(START);
+        let builder = WebDriver::builder(url, capabilities).request_timeout(STARTUP_TIMEOUT);
         let driver = match builder.await {
             Ok(driver) => driver,
             Err(error) => {
-                kill_below(pid);
+                kill_descendants(pid);
                 drop(process.kill().await);
                 let log = log.display();
                 return Err(error).with_context(|| {
-                    format!("{} does not start; its driver's log is {log}", kind.name())
+                    format!("failed to start {}; see the driver log {log}", kind.name())
                 });
             }
         };
-        driver.set_script_timeout(SCRIPT).await?;
+        driver.set_script_timeout(SCRIPT_TIMEOUT).await?;
         let process = Mutex::new(process);
         Ok(Self {
             kind,
             driver,
             is_shared,
-            is_calm: options.calm,
+            is_low_cpu: options.low_cpu,
             log: log.to_owned(),
             process,
             pid,
-            gone: AtomicBool::new(false),
-            _profile: own,
+            closed: AtomicBool::new(false),
+            _profile: temp_profile,
         })
     }
 
@@ -251,11 +252,11 @@ impl Session {
     /// # Errors
     ///
     /// Fails if the browser does not respond.
-    pub(crate) async fn download_to(&self, folder: &Path) -> Result<()> {
+    pub(crate) async fn set_download_dir(&self, dir: &Path) -> Result<()> {
         if self.kind == Kind::Chromium {
-            let behaviour = json!({ "behavior": "allow", "downloadPath": folder });
+            let behavior = json!({ "behavior": "allow", "downloadPath": dir });
             let cdp = self.driver.cdp();
-            cdp.send_raw("Browser.setDownloadBehavior", behaviour)
+            cdp.send_raw("Browser.setDownloadBehavior", behavior)
                 .await?;
         }
         Ok(())
@@ -268,17 +269,17 @@ impl Session {
     ///
     /// Fails if the browser was killed or does not respond.
     pub(crate) async fn reset(&self) -> Result<()> {
-        ensure!(!self.is_gone(), "the browser was killed");
+        ensure!(!self.is_closed(), "the browser was killed");
         let mut windows = self.driver.windows().await?;
-        let kept = windows.pop().context("the browser has no tab")?;
+        let last_window = windows.pop().context("the browser has no tab")?;
         for window in windows {
             self.driver.switch_to_window(window).await?;
             self.driver.close_window().await?;
         }
-        self.driver.switch_to_window(kept).await?;
+        self.driver.switch_to_window(last_window).await?;
         if self.kind == Kind::Chromium {
-            let order = "Emulation.clearDeviceMetricsOverride";
-            self.driver.cdp().send_raw(order, json!({})).await?;
+            let command = "Emulation.clearDeviceMetricsOverride";
+            self.driver.cdp().send_raw(command, json!({})).await?;
         }
         self.driver.goto("about:blank").await?;
         Ok(())
@@ -297,44 +298,44 @@ impl Session {
     ///
     /// Fails if no browser process is running.
     pub async fn kill_browser(&self) -> Result<()> {
-        let killed = kill_below(self.pid);
-        ensure!(killed > 0, "the driver has no browser to kill");
-        self.gone.store(true, Ordering::SeqCst);
-        self.end().await;
+        let killed = kill_descendants(self.pid);
+        ensure!(killed > 0, "no browser process is running");
+        self.closed.store(true, Ordering::SeqCst);
+        self.shut_down().await;
         Ok(())
     }
 
     /// Returns whether the browser has been killed or shut down.
     #[must_use]
-    pub fn is_gone(&self) -> bool {
-        self.gone.load(Ordering::SeqCst)
+    pub fn is_closed(&self) -> bool {
+        self.closed.load(Ordering::SeqCst)
     }
 
     /// Shuts down the browser and its driver, attempting a graceful exit before killing them.
-    pub async fn end(&self) {
+    pub async fn shut_down(&self) {
         let quit = self.driver.clone().quit();
-        drop(tokio::time::timeout(END, quit).await);
-        self.end_now();
-        self.gone.store(true, Ordering::SeqCst);
+        drop(tokio::time::timeout(COMMAND_TIMEOUT, quit).await);
+        self.kill_processes();
+        self.closed.store(true, Ordering::SeqCst);
     }
 
-    fn end_now(&self) {
-        kill_below(self.pid);
+    fn kill_processes(&self) {
+        kill_descendants(self.pid);
         if let Ok(mut process) = self.process.lock() {
             drop(process.start_kill());
         }
     }
 
-    /// Measures the CPU usage of all browser processes over `time`, in percent of one core.
-    pub async fn load(&self, time: Duration) -> f64 {
-        load_below(self.pid, time).await
+    /// Measures the CPU usage of all browser processes over `duration`, in percent of one core.
+    pub async fn cpu_usage(&self, duration: Duration) -> f64 {
+        descendant_cpu_usage(self.pid, duration).await
     }
 
     /// Returns the memory used by the page and its workers, excluding the browser itself, in MB.
     /// Returns `None` if the system does not report it.
     #[must_use]
     pub fn page_memory(&self) -> Option<f64> {
-        page_memory_below(self.pid)
+        renderer_memory_mb(self.pid)
     }
 
     /// Forces garbage collection in the page and its workers by simulating memory pressure.
@@ -359,9 +360,10 @@ impl Session {
     pub async fn metrics(&self) -> Result<BTreeMap<String, f64>> {
         let cdp = self.driver.cdp();
         cdp.send_raw("Performance.enable", json!({})).await?;
-        let answer = cdp.send_raw("Performance.getMetrics", json!({})).await?;
-        let metrics = answer["metrics"].as_array().context("no metrics")?;
-        let metric = |one: &Value| Some((one["name"].as_str()?.to_owned(), one["value"].as_f64()?));
+        let response = cdp.send_raw("Performance.getMetrics", json!({})).await?;
+        let metrics = response["metrics"].as_array().context("no metrics")?;
+        let metric =
+            |entry: &Value| Some((entry["name"].as_str()?.to_owned(), entry["value"].as_f64()?));
         Ok(metrics.iter().filter_map(metric).collect())
     }
 
@@ -371,8 +373,8 @@ impl Session {
     ///
     /// Fails if the browser does not respond.
     pub async fn screenshot(&self) -> Result<Vec<u8>> {
-        let shot = tokio::time::timeout(END, self.driver.screenshot_as_png()).await;
-        Ok(shot.context("no screenshot in time")??)
+        let shot = tokio::time::timeout(COMMAND_TIMEOUT, self.driver.screenshot_as_png()).await;
+        Ok(shot.context("timed out taking a screenshot")??)
     }
 
     /// Returns the page's current HTML.
@@ -381,8 +383,8 @@ impl Session {
     ///
     /// Fails if the browser does not respond.
     pub async fn source(&self) -> Result<String> {
-        let source = tokio::time::timeout(END, self.driver.source()).await;
-        Ok(source.context("no document in time")??)
+        let source = tokio::time::timeout(COMMAND_TIMEOUT, self.driver.source()).await;
+        Ok(source.context("timed out reading the page source")??)
     }
 
     /// Returns the console messages since the last call. Firefox writes them to the driver's log
@@ -395,8 +397,8 @@ impl Session {
         if self.kind == Kind::Firefox {
             return Ok(format!("see {}\n", self.log.display()));
         }
-        let log = tokio::time::timeout(END, self.driver.browser_log()).await;
-        let entries = log.context("no console in time")??;
+        let log = tokio::time::timeout(COMMAND_TIMEOUT, self.driver.browser_log()).await;
+        let entries = log.context("timed out reading the console log")??;
         Ok(entries.iter().map(|entry| format!("{entry:?}\n")).collect())
     }
 
@@ -407,76 +409,84 @@ impl Session {
     /// Fails if the browser does not respond.
     pub async fn last_frame(&self) -> Result<String> {
         let script = "return window.playground ? window.playground.frame() : null";
-        let frame = tokio::time::timeout(END, self.driver.execute(script, Vec::new())).await;
-        let frame = frame.context("no frame in time")??;
+        let frame =
+            tokio::time::timeout(COMMAND_TIMEOUT, self.driver.execute(script, Vec::new())).await;
+        let frame = frame.context("timed out reading the last frame")??;
         Ok(frame.json().as_str().unwrap_or("none").to_owned())
     }
 }
 
 impl Drop for Session {
     fn drop(&mut self) {
-        self.end_now();
+        self.kill_processes();
     }
 }
 
 async fn start_driver(kind: Kind, log: &Path) -> Result<(Child, u16)> {
-    let browser = kind.browser()?;
-    let mut command = Command::new(kind.driver()?);
-    let (arguments, announced): (&[&str], &str) = match kind {
+    let browser = kind.browser_path()?;
+    let mut command = Command::new(kind.driver_path()?);
+    let (arguments, prefix): (&[&str], &str) = match kind {
         Kind::Chromium => (&["--port=0"], "started successfully on port "),
         Kind::Firefox => (
             &["--port", "0", "--websocket-port", "0"],
             "Listening on 127.0.0.1:",
         ),
     };
-    let file = std::fs::File::create(log).with_context(|| format!("no {}", log.display()))?;
-    let also = file.try_clone().context("no second handle")?;
+    let file =
+        std::fs::File::create(log).with_context(|| format!("cannot create {}", log.display()))?;
+    let stderr = file
+        .try_clone()
+        .context("cannot clone the log file handle")?;
     command
         .args(arguments)
         .stdin(Stdio::null())
         .stdout(file)
-        .stderr(also)
+        .stderr(stderr)
         .kill_on_drop(true);
     let mut child = command
         .spawn()
-        .with_context(|| format!("the driver for {} does not start", browser.display()))?;
-    let what = format!(
-        "the driver of {} says its port ({})",
+        .with_context(|| format!("failed to start the driver for {}", browser.display()))?;
+    let description = format!(
+        "the {} driver reports its port ({})",
         kind.name(),
         log.display()
     );
-    let port = until(what, START, || {
-        let ended = child.try_wait();
+    let port = until(description, STARTUP_TIMEOUT, || {
+        let exit_status = child.try_wait();
         let text = std::fs::read_to_string(log);
         async move {
-            if let Some(status) = ended? {
-                bail!("it ended with {status}");
+            if let Some(status) = exit_status? {
+                bail!("the driver exited with {status}");
             }
-            Ok(port_in(&text?, announced))
+            Ok(parse_port(&text?, prefix))
         }
     });
     let port = port.await?;
     Ok((child, port))
 }
 
-/// Parses the port that follows `announced`. Returns `None` until it has been fully written.
-fn port_in(text: &str, announced: &str) -> Option<u16> {
-    let rest = text.split_once(announced)?.1;
+/// Parses the port that follows `prefix`. Returns `None` until it has been fully written.
+fn parse_port(text: &str, prefix: &str) -> Option<u16> {
+    let rest = text.split_once(prefix)?.1;
     let end = rest.find(|c: char| !c.is_ascii_digit())?;
     rest[..end].parse().ok()
 }
 
-fn chromium(options: &Options, profile: &Path) -> Result<Capabilities> {
+fn chromium_capabilities(options: &Options, profile: &Path) -> Result<Capabilities> {
     let mut arguments: Vec<String> = CHROMIUM_FLAGS.iter().map(|flag| (*flag).into()).collect();
-    if !options.sleepy {
-        arguments.extend(CHROMIUM_AWAKE.iter().map(|flag| (*flag).into()));
+    if !options.throttle_background {
+        arguments.extend(
+            CHROMIUM_NO_THROTTLING_FLAGS
+                .iter()
+                .map(|flag| (*flag).into()),
+        );
     }
     arguments.push(format!("--user-data-dir={}", profile.display()));
     if options.dark {
         arguments.push("--force-dark-mode".to_owned());
     }
-    if options.calm {
-        arguments.extend(CHROMIUM_CALM.iter().map(|flag| (*flag).into()));
+    if options.low_cpu {
+        arguments.extend(CHROMIUM_LOW_CPU_FLAGS.iter().map(|flag| (*flag).into()));
     }
     let mut preferences = serde_json::Map::new();
     if options.no_site_data {
@@ -487,12 +497,12 @@ fn chromium(options: &Options, profile: &Path) -> Result<Capabilities> {
     }
     // The headless shell uses the same engine without the browser UI, but it supports neither
     // preferences nor background tabs.
-    let shell = program("CHROMIUM_SHELL", &["chromium-headless-shell"]).ok();
+    let shell = find_executable("CHROMIUM_SHELL", &["chromium-headless-shell"]).ok();
     let (name, binary) = match shell {
-        Some(shell) if options.calm && !options.no_site_data && !options.sleepy => {
+        Some(shell) if options.low_cpu && !options.no_site_data && !options.throttle_background => {
             ("chrome-headless-shell", shell)
         }
-        _ => ("chrome", Kind::Chromium.browser()?),
+        _ => ("chrome", Kind::Chromium.browser_path()?),
     };
     let mut capabilities = Capabilities::new();
     capabilities.set("browserName", name)?;
@@ -504,7 +514,7 @@ fn chromium(options: &Options, profile: &Path) -> Result<Capabilities> {
     Ok(capabilities)
 }
 
-fn firefox(options: &Options, profile: &Path) -> Result<Capabilities> {
+fn firefox_capabilities(options: &Options, profile: &Path) -> Result<Capabilities> {
     let mut preferences = vec![
         // Disable background network requests.
         ("app.normandy.enabled", json!(false)),
@@ -529,12 +539,12 @@ fn firefox(options: &Options, profile: &Path) -> Result<Capabilities> {
     if options.dark {
         preferences.push(("ui.systemUsesDarkTheme", json!(1)));
     }
-    if options.calm {
-        preferences.push(("layout.frame_rate", json!(CALM_FRAMES)));
+    if options.low_cpu {
+        preferences.push(("layout.frame_rate", json!(LOW_CPU_FRAME_RATE)));
     }
-    if let Some(folder) = &options.downloads {
+    if let Some(dir) = &options.downloads {
         preferences.push(("browser.download.folderList", json!(2)));
-        preferences.push(("browser.download.dir", json!(folder)));
+        preferences.push(("browser.download.dir", json!(dir)));
         preferences.push(("browser.download.useDownloadDir", json!(true)));
         preferences.push(("browser.download.alwaysOpenPanel", json!(false)));
     }
@@ -558,19 +568,19 @@ fn firefox(options: &Options, profile: &Path) -> Result<Capabilities> {
     capabilities.set("browserName", "firefox")?;
     capabilities.set(
         "moz:firefoxOptions",
-        json!({ "binary": Kind::Firefox.browser()?, "args": arguments }),
+        json!({ "binary": Kind::Firefox.browser_path()?, "args": arguments }),
     )?;
     Ok(capabilities)
 }
 
 /// Deserializes a script's return value.
-pub(crate) fn read<T: serde::de::DeserializeOwned>(value: &Value) -> Result<T> {
+pub(crate) fn from_json<T: serde::de::DeserializeOwned>(value: &Value) -> Result<T> {
     let text = value.to_string();
     serde_json::from_value(value.clone()).with_context(|| {
         let end = text
             .char_indices()
             .nth(400)
             .map_or(text.len(), |(at, _)| at);
-        format!("the page answered {}", &text[..end])
+        format!("unexpected script result: {}", &text[..end])
     })
 }

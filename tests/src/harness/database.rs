@@ -76,7 +76,7 @@ const READ_ALL: &str = r"
 impl Database {
     /// Returns a handle to the database of `store` in `cluster`.
     #[must_use]
-    pub fn of(cluster: &str, store: StoreId) -> Self {
+    pub fn new(cluster: &str, store: StoreId) -> Self {
         Self {
             name: format!("{}/{}", storage_name(cluster), store.get()),
         }

@@ -4,9 +4,9 @@
 //! Tests poll for conditions with a timeout. They sleep for a fixed time only when that duration is
 //! itself under test.
 
-mod bench;
 mod browser;
 mod database;
+mod fixture;
 mod page;
 mod pool;
 mod processes;
@@ -14,11 +14,11 @@ mod server;
 mod user;
 mod wait;
 
-pub use bench::{Fixture, ONE_REGION, SIMULATED, run_exclusive, run_parallel, say};
 pub use browser::{Kind, Options, Profile, Session};
 pub use database::{Database, StoredRow, storage_name};
+pub use fixture::{Fixture, ONE_REGION, SIMULATED, log_line, run_exclusive, run_parallel};
 pub use page::Page;
-pub use server::{Hosting, REPORTS, Request, SUB_PATH, Server};
+pub use server::{CSP_REPORT_PATH, Hosting, Request, SUB_PATH, Server};
 pub use user::{Dot, Selector, by};
 pub use wait::{TIMEOUT, until};
 
@@ -36,7 +36,7 @@ pub fn root() -> PathBuf {
     let package = PathBuf::from(env!("CARGO_MANIFEST_DIR"));
     package
         .parent()
-        .expect("the package `tests` lies in the root")
+        .expect("the `tests` package should have a parent directory")
         .to_owned()
 }
 
@@ -49,8 +49,7 @@ pub fn root() -> PathBuf {
 pub fn target(name: &str) -> Result<PathBuf> {
     let parent =
         std::env::var_os("E2E_TARGET").map_or_else(|| root().join("target"), PathBuf::from);
-    let folder = parent.join(name);
-    std::fs::create_dir_all(&folder)
-        .with_context(|| format!("cannot create {}", folder.display()))?;
-    Ok(folder)
+    let dir = parent.join(name);
+    std::fs::create_dir_all(&dir).with_context(|| format!("cannot create {}", dir.display()))?;
+    Ok(dir)
 }

@@ -17,7 +17,7 @@ use types::raft::Role;
 use types::store::{Command, CommandResult};
 use types::view::{RowsView, StoreView};
 
-use super::browser::{Session, read};
+use super::browser::{Session, from_json};
 use super::wait::{TIMEOUT, until};
 
 /// A browser window that shows the page with `?hooks=1`.
@@ -46,7 +46,7 @@ impl Page {
     /// Fails if navigation fails or the cluster does not open in time.
     pub async fn open(&self) -> Result<()> {
         self.session.driver.goto(self.url.as_str()).await?;
-        self.opened().await
+        self.wait_until_open().await
     }
 
     /// Waits until the cluster is open and rendered.
@@ -54,25 +54,25 @@ impl Page {
     /// # Errors
     ///
     /// Fails on timeout.
-    pub async fn opened(&self) -> Result<()> {
-        self.phase("open").await?;
-        let drawn = until("the first frame is there", TIMEOUT, || async {
+    pub async fn wait_until_open(&self) -> Result<()> {
+        self.wait_for_phase("open").await?;
+        let rendered = until("the first frame is rendered", TIMEOUT, || async {
             Ok(self.try_frame().await?.map(drop))
         });
-        drawn.await
+        rendered.await
     }
 
-    /// Waits until the page's `data-phase` attribute equals `wanted`.
+    /// Waits until the page's `data-phase` attribute equals `expected`.
     ///
     /// # Errors
     ///
     /// Fails on timeout.
-    pub async fn phase(&self, wanted: &str) -> Result<()> {
-        let what = format!("the page is in phase {wanted}");
+    pub async fn wait_for_phase(&self, expected: &str) -> Result<()> {
+        let description = format!("the page is in phase {expected}");
         let script = "return document.documentElement.dataset.phase ?? ''";
-        until(what, TIMEOUT, || async {
+        until(description, TIMEOUT, || async {
             let phase: String = self.script(script, &[]).await?;
-            Ok((phase == wanted).then_some(()))
+            Ok((phase == expected).then_some(()))
         })
         .await
     }
@@ -82,10 +82,10 @@ impl Page {
     /// # Errors
     ///
     /// Fails if the script throws or its result cannot be deserialized as `T`.
-    pub async fn script<T: DeserializeOwned>(&self, script: &str, with: &[Value]) -> Result<T> {
+    pub async fn script<T: DeserializeOwned>(&self, script: &str, args: &[Value]) -> Result<T> {
         let driver = &self.session.driver;
-        let returned = driver.execute(script, with.to_vec()).await;
-        read(
+        let returned = driver.execute(script, args.to_vec()).await;
+        from_json(
             returned
                 .with_context(|| format!("script: {script}"))?
                 .json(),
@@ -97,7 +97,7 @@ impl Page {
     /// # Errors
     ///
     /// Fails if the script throws or its result cannot be deserialized as `T`.
-    pub async fn task<T: DeserializeOwned>(&self, body: &str, with: &[Value]) -> Result<T> {
+    pub async fn task<T: DeserializeOwned>(&self, body: &str, args: &[Value]) -> Result<T> {
         let script = format!(
             "const done = arguments[arguments.length - 1];
              const a = Array.prototype.slice.call(arguments, 0, -1);
@@ -108,27 +108,31 @@ impl Page {
         let returned = self
             .session
             .driver
-            .execute_async(script, with.to_vec())
+            .execute_async(script, args.to_vec())
             .await;
         let returned = returned.with_context(|| format!("task: {body}"))?;
         let value = returned.json();
         if let Some(error) = value.get("error") {
             bail!("the page threw {error} in: {body}");
         }
-        read(value.get("ok").unwrap_or(&Value::Null))
+        from_json(value.get("ok").unwrap_or(&Value::Null))
     }
 
-    async fn ask<Q: Serialize, A: DeserializeOwned>(&self, door: &str, question: &Q) -> Result<A> {
-        let text = serde_json::to_string(question).context("a question without JSON")?;
+    async fn call_hook<Q: Serialize, A: DeserializeOwned>(
+        &self,
+        method: &str,
+        request: &Q,
+    ) -> Result<A> {
+        let text = serde_json::to_string(request).context("failed to serialize the request")?;
         let body = "return await window.playground[a[0]](a[1]);";
-        let answer: String = self.task(body, &[json!(door), json!(text)]).await?;
-        serde_json::from_str(&answer).with_context(|| format!("{door}({text}) answered {answer}"))
+        let answer: String = self.task(body, &[json!(method), json!(text)]).await?;
+        serde_json::from_str(&answer).with_context(|| format!("{method}({text}) returned {answer}"))
     }
 
-    async fn send_to_hook<Q: Serialize>(&self, door: &str, word: &Q) -> Result<()> {
-        let text = serde_json::to_string(word).context("a word without JSON")?;
+    async fn send_to_hook<Q: Serialize>(&self, method: &str, message: &Q) -> Result<()> {
+        let text = serde_json::to_string(message).context("failed to serialize the message")?;
         let body = "await window.playground[a[0]](a[1]);";
-        let _: Value = self.task(body, &[json!(door), json!(text)]).await?;
+        let _: Value = self.task(body, &[json!(method), json!(text)]).await?;
         Ok(())
     }
 
@@ -138,8 +142,8 @@ impl Page {
     ///
     /// Fails if the action is rejected or the page does not respond.
     pub async fn act(&self, action: Action) -> Result<ActionOutcome> {
-        let outcome: Result<ActionOutcome, Misuse> = self.ask("act", &action).await?;
-        outcome.with_context(|| format!("refused: {action:?}"))
+        let outcome: Result<ActionOutcome, Misuse> = self.call_hook("act", &action).await?;
+        outcome.with_context(|| format!("action rejected: {action:?}"))
     }
 
     /// Crashes a store.
@@ -165,7 +169,7 @@ impl Page {
     /// # Errors
     ///
     /// Fails unless the groups contain every store exactly once.
-    pub async fn cut(&self, groups: &[Vec<StoreId>]) -> Result<()> {
+    pub async fn partition(&self, groups: &[Vec<StoreId>]) -> Result<()> {
         self.act(Action::Partition {
             groups: groups.to_vec(),
         })
@@ -182,7 +186,7 @@ impl Page {
         match self.act(Action::Submit { command, via }).await? {
             ActionOutcome::Submitted(id) => Ok(id),
             ActionOutcome::Done | ActionOutcome::StoreAssigned(_) => {
-                bail!("a command was done without an operation")
+                bail!("submitting a command returned no operation ID")
             }
         }
     }
@@ -192,8 +196,8 @@ impl Page {
     /// # Errors
     ///
     /// Fails on timeout.
-    pub async fn settled(&self, id: OperationId) -> Result<OperationFrame> {
-        until(format!("{id} is settled"), TIMEOUT, || async {
+    pub async fn wait_for_operation(&self, id: OperationId) -> Result<OperationFrame> {
+        until(format!("{id} completes"), TIMEOUT, || async {
             let frame = self.frame().await?;
             let found = frame
                 .operations
@@ -209,15 +213,15 @@ impl Page {
     /// # Errors
     ///
     /// Fails if the command does not succeed.
-    pub async fn done(&self, command: Command) -> Result<CommandResult> {
-        self.done_via(command, None).await
+    pub async fn execute(&self, command: Command) -> Result<CommandResult> {
+        self.execute_via(command, None).await
     }
 
-    async fn done_via(&self, command: Command, via: Option<StoreId>) -> Result<CommandResult> {
+    async fn execute_via(&self, command: Command, via: Option<StoreId>) -> Result<CommandResult> {
         let id = self.submit(command.clone(), via).await?;
-        match self.settled(id).await?.state {
+        match self.wait_for_operation(id).await?.state {
             OperationState::Done { result, .. } => Ok(result),
-            other => bail!("{command:?} ended as {other:?}"),
+            other => bail!("{command:?} did not succeed: {other:?}"),
         }
     }
 
@@ -230,7 +234,10 @@ impl Page {
         let result = self
             .done(Command::put(key.to_owned(), value.to_owned()))
             .await?;
-        anyhow::ensure!(result == CommandResult::Put, "a put brought {result:?}");
+        anyhow::ensure!(
+            result == CommandResult::Put,
+            "unexpected result: {result:?}"
+        );
         Ok(())
     }
 
@@ -242,9 +249,12 @@ impl Page {
     /// Fails if the write is not acknowledged.
     pub async fn put_via(&self, key: &str, value: &str, via: StoreId) -> Result<()> {
         let result = self
-            .done_via(Command::put(key.to_owned(), value.to_owned()), Some(via))
+            .execute_via(Command::put(key.to_owned(), value.to_owned()), Some(via))
             .await?;
-        anyhow::ensure!(result == CommandResult::Put, "a put brought {result:?}");
+        anyhow::ensure!(
+            result == CommandResult::Put,
+            "unexpected result: {result:?}"
+        );
         Ok(())
     }
 
@@ -254,11 +264,11 @@ impl Page {
     ///
     /// Fails if the read does not succeed.
     pub async fn get(&self, key: &str) -> Result<Option<String>> {
-        match self.done(Command::get(key.to_owned())).await? {
+        match self.execute(Command::get(key.to_owned())).await? {
             CommandResult::Get { value } => {
                 Ok(value.map(|value| String::from_utf8_lossy(&value).into_owned()))
             }
-            other => bail!("a get brought {other:?}"),
+            other => bail!("unexpected result: {other:?}"),
         }
     }
 
@@ -278,7 +288,7 @@ impl Page {
     /// Fails on timeout.
     pub async fn pause(&self) -> Result<Frame> {
         self.run(Run::Pause).await?;
-        self.frame_with("time stands", |frame| {
+        self.frame_with("the cluster is paused", |frame| {
             (!frame.pace.running).then(|| frame.clone())
         })
         .await
@@ -291,8 +301,10 @@ impl Page {
     /// Fails on timeout.
     pub async fn play(&self) -> Result<()> {
         self.run(Run::Play).await?;
-        self.frame_with("time passes", |frame| frame.pace.running.then_some(()))
-            .await
+        self.frame_with("the cluster is running", |frame| {
+            frame.pace.running.then_some(())
+        })
+        .await
     }
 
     /// Injects a fault into a worker.
@@ -305,8 +317,8 @@ impl Page {
     }
 
     async fn query(&self, query: Query) -> Result<Answer> {
-        let answer: Result<Answer, QueryError> = self.ask("query", &query).await?;
-        answer.with_context(|| format!("asked for {query:?}"))
+        let answer: Result<Answer, QueryError> = self.call_hook("query", &query).await?;
+        answer.with_context(|| format!("query failed: {query:?}"))
     }
 
     /// Submits a job to the replay worker and waits for its result.
@@ -315,7 +327,7 @@ impl Page {
     ///
     /// Fails if the page does not respond.
     pub async fn replay(&self, job: ReplayJob) -> Result<Result<ReplayResult, ReplayError>> {
-        self.ask("replay", &job).await
+        self.call_hook("replay", &job).await
     }
 
     /// Submits a job to the replay worker without waiting. Pass the returned handle to
@@ -324,25 +336,25 @@ impl Page {
     /// # Errors
     ///
     /// Fails if the page rejects the job.
-    pub async fn begin_replay(&self, job: ReplayJob) -> Result<String> {
-        let text = serde_json::to_string(&job).context("a job without JSON")?;
+    pub async fn start_replay(&self, job: ReplayJob) -> Result<String> {
+        let text = serde_json::to_string(&job).context("failed to serialize the job")?;
         let body = "const name = 'e2eJob' + performance.now();
             window[name] = window.playground.replay(a[0]);
             return name;";
         self.task(body, &[json!(text)]).await
     }
 
-    /// Waits for the result of a job started with `begin_replay`.
+    /// Waits for the result of a job started with `start_replay`.
     ///
     /// # Errors
     ///
     /// Fails if the page does not respond.
-    pub async fn replay_result(&self, begun: &str) -> Result<Result<ReplayResult, ReplayError>> {
+    pub async fn replay_result(&self, handle: &str) -> Result<Result<ReplayResult, ReplayError>> {
         let answer: String = self
-            .task("return await window[a[0]];", &[json!(begun)])
+            .task("return await window[a[0]];", &[json!(handle)])
             .await?;
         serde_json::from_str(&answer)
-            .with_context(|| format!("the replay worker answered {answer}"))
+            .with_context(|| format!("the replay worker returned {answer}"))
     }
 
     /// Terminates the replay worker.
@@ -362,7 +374,7 @@ impl Page {
     pub async fn hashes(&self) -> Result<Hashes> {
         match self.query(Query::Hashes).await? {
             Answer::Hashes(hashes) => Ok(hashes),
-            other => bail!("asked for hashes, got {other:?}"),
+            other => bail!("expected hashes, got {other:?}"),
         }
     }
 
@@ -374,7 +386,7 @@ impl Page {
     pub async fn store(&self, store: StoreId) -> Result<StoreView> {
         match self.query(Query::Store(store)).await? {
             Answer::Store(view) => Ok(*view),
-            other => bail!("asked for {store}, got {other:?}"),
+            other => bail!("expected the state of {store}, got {other:?}"),
         }
     }
 
@@ -386,7 +398,7 @@ impl Page {
     pub async fn rows(&self, store: StoreId) -> Result<RowsView> {
         match self.query(Query::Rows(store)).await? {
             Answer::Rows(rows) => Ok(rows),
-            other => bail!("asked for rows of {store}, got {other:?}"),
+            other => bail!("expected the rows of {store}, got {other:?}"),
         }
     }
 
@@ -398,7 +410,7 @@ impl Page {
     pub async fn recording(&self) -> Result<Vec<u8>> {
         match self.query(Query::Recording).await? {
             Answer::Recording(bytes) => Ok(bytes),
-            other => bail!("asked for the recording, got {other:?}"),
+            other => bail!("expected the recording, got {other:?}"),
         }
     }
 
@@ -410,7 +422,7 @@ impl Page {
     pub async fn disks(&self) -> Result<Vec<(StoreId, DiskImage)>> {
         match self.query(Query::Disks).await? {
             Answer::Disks(disks) => Ok(disks),
-            other => bail!("asked for the disks, got {other:?}"),
+            other => bail!("expected the disks, got {other:?}"),
         }
     }
 
@@ -420,7 +432,7 @@ impl Page {
         let Some(text) = self.script::<Option<String>>(script, &[]).await? else {
             return Ok(None);
         };
-        serde_json::from_str(&text).with_context(|| format!("not a frame: {text}"))
+        serde_json::from_str(&text).with_context(|| format!("invalid frame: {text}"))
     }
 
     /// Returns the latest frame.
@@ -437,8 +449,12 @@ impl Page {
     /// # Errors
     ///
     /// Fails on timeout.
-    pub async fn frame_with<T>(&self, what: &str, find: impl Fn(&Frame) -> Option<T>) -> Result<T> {
-        self.frame_within(what, TIMEOUT, find).await
+    pub async fn frame_with<T>(
+        &self,
+        description: &str,
+        find: impl Fn(&Frame) -> Option<T>,
+    ) -> Result<T> {
+        self.frame_within(description, TIMEOUT, find).await
     }
 
     /// Like [`Page::frame_with`], with a custom timeout.
@@ -448,12 +464,12 @@ impl Page {
     /// Fails on timeout.
     pub async fn frame_within<T>(
         &self,
-        what: &str,
-        limit: Duration,
+        description: &str,
+        timeout: Duration,
         find: impl Fn(&Frame) -> Option<T>,
     ) -> Result<T> {
         let find = &find;
-        until(what, limit, || async move {
+        until(description, timeout, || async move {
             Ok(self.try_frame().await?.as_ref().and_then(find))
         })
         .await
@@ -465,11 +481,11 @@ impl Page {
     ///
     /// Fails on timeout.
     pub async fn leader(&self) -> Result<StoreFrame> {
-        self.frame_with("a leader is followed by a majority", followed_leader)
+        self.frame_with("a majority follows one leader", followed_leader)
             .await
     }
 
-    /// Waits until a store's process is in the state `wanted`.
+    /// Waits until a store's process is in the state `expected`.
     ///
     /// # Errors
     ///
@@ -477,15 +493,15 @@ impl Page {
     pub async fn wait_for_state(
         &self,
         store: StoreId,
-        wanted: &ProcessStatus,
+        expected: &ProcessStatus,
     ) -> Result<StoreFrame> {
-        let what = format!("{store} is {wanted:?}");
-        self.frame_with(&what, |frame| {
+        let description = format!("{store} is {expected:?}");
+        self.frame_with(&description, |frame| {
             let found = frame
                 .stores
                 .iter()
                 .find(|candidate| candidate.id == store)?;
-            (found.life == *wanted).then(|| found.clone())
+            (found.life == *expected).then(|| found.clone())
         })
         .await
     }
@@ -498,14 +514,14 @@ impl Page {
     pub async fn wait_for_convergence(&self) -> Result<Frame> {
         self.frame_with("all stores have flushed the same log", |frame| {
             let leader = followed_leader(frame)?;
-            let level = |store: &StoreFrame| {
+            let is_caught_up = |store: &StoreFrame| {
                 store.life == ProcessStatus::Up
                     && store.last == leader.last
                     && store.flushed == leader.last.index
                     && store.commit == leader.last.index
                     && store.writing.is_none()
             };
-            frame.stores.iter().all(level).then(|| frame.clone())
+            frame.stores.iter().all(is_caught_up).then(|| frame.clone())
         })
         .await
     }
@@ -513,13 +529,14 @@ impl Page {
 
 /// Returns the running leader with the highest term if a majority of the stores follow it.
 fn followed_leader(frame: &Frame) -> Option<StoreFrame> {
-    let leads = |store: &&StoreFrame| store.role == Role::Leader && store.life == ProcessStatus::Up;
+    let is_leader =
+        |store: &&StoreFrame| store.role == Role::Leader && store.life == ProcessStatus::Up;
     let newest = frame
         .stores
         .iter()
-        .filter(leads)
+        .filter(is_leader)
         .max_by_key(|store| store.term)?;
-    let follows = |store: &&StoreFrame| {
+    let is_follower = |store: &&StoreFrame| {
         store.life == ProcessStatus::Up
             && store.term == newest.term
             && store.leader == Some(newest.id)
@@ -527,7 +544,7 @@ fn followed_leader(frame: &Frame) -> Option<StoreFrame> {
     let followers = frame
         .stores
         .iter()
-        .filter(follows)
+        .filter(is_follower)
         .filter(|store| store.id != newest.id);
     (2 * (followers.count() + 1) > frame.stores.len()).then(|| newest.clone())
 }

@@ -19,20 +19,20 @@ static IDLE: Mutex<Vec<Arc<Session>>> = Mutex::new(Vec::new());
 static WAITING: AtomicUsize = AtomicUsize::new(0);
 /// Owns the browser connections, which must outlive each test's own runtime.
 static RUNTIME: LazyLock<Runtime> =
-    LazyLock::new(|| Runtime::new().expect("a runtime needs only threads"));
+    LazyLock::new(|| Runtime::new().expect("failed to create the Tokio runtime"));
 
 /// A guard that counts a test as waiting to start.
 #[derive(Debug)]
-pub(crate) struct Waiting;
+pub(crate) struct WaitingGuard;
 
-impl Waiting {
+impl WaitingGuard {
     pub(crate) fn new() -> Self {
         WAITING.fetch_add(1, Ordering::SeqCst);
         Self
     }
 }
 
-impl Drop for Waiting {
+impl Drop for WaitingGuard {
     fn drop(&mut self) {
         WAITING.fetch_sub(1, Ordering::SeqCst);
     }
@@ -49,13 +49,15 @@ pub(crate) async fn in_shared_runtime<F: Future>(future: F) -> F::Output {
 }
 
 /// Takes an idle browser with a blank tab from the pool.
-pub(crate) fn take(is_calm: bool) -> Option<Arc<Session>> {
+pub(crate) fn take(is_low_cpu: bool) -> Option<Arc<Session>> {
     let mut idle = idle();
-    let found = idle.iter().position(|one| one.is_calm == is_calm)?;
+    let found = idle
+        .iter()
+        .position(|session| session.is_low_cpu == is_low_cpu)?;
     Some(idle.swap_remove(found))
 }
 
-/// Resets a browser and returns it to the pool. The last test shuts down all pooled browsers.
+/// Resets a browser and returns it to the pool.
 pub(crate) async fn release(session: &Arc<Session>) -> Result<()> {
     session.reset().await?;
     idle().push(Arc::clone(session));
@@ -65,15 +67,17 @@ pub(crate) async fn release(session: &Arc<Session>) -> Result<()> {
 /// Shuts down all idle browsers if no tests are waiting.
 pub(crate) async fn shut_down_if_unused() {
     if WAITING.load(Ordering::SeqCst) == 0 {
-        end_all(|_| true).await;
+        shut_down_idle(|_| true).await;
     }
 }
 
-/// Shuts down the idle browsers that match `which`.
-pub(crate) async fn end_all(which: impl Fn(&Session) -> bool) {
-    let all: Vec<Arc<Session>> = idle().extract_if(.., |one| which(one)).collect();
-    for session in all {
-        session.end().await;
+/// Shuts down the idle browsers that match `predicate`.
+pub(crate) async fn shut_down_idle(predicate: impl Fn(&Session) -> bool) {
+    let sessions: Vec<Arc<Session>> = idle()
+        .extract_if(.., |session| predicate(session))
+        .collect();
+    for session in sessions {
+        session.shut_down().await;
     }
 }
 

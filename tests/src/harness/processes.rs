@@ -6,59 +6,58 @@ use std::time::{Duration, Instant};
 use sysinfo::{Pid, Process, ProcessRefreshKind, ProcessesToUpdate, System};
 
 /// Kills all descendants of `ancestor` and returns how many were killed.
-pub(crate) fn kill_below(ancestor: u32) -> usize {
-    below(ancestor, Process::kill)
+pub(crate) fn kill_descendants(ancestor: u32) -> usize {
+    map_descendants(ancestor, Process::kill)
         .into_values()
         .filter(|killed| *killed)
         .count()
 }
 
-/// Measures the CPU usage of the descendants of `ancestor` over `time`, in percent of one core.
-pub(crate) async fn load_below(ancestor: u32, time: Duration) -> f64 {
-    let before = below(ancestor, Process::accumulated_cpu_time);
-    let began = Instant::now();
-    tokio::time::sleep(time).await;
-    let passed = began.elapsed().as_secs_f64() * 1_000.0;
-    let after = below(ancestor, Process::accumulated_cpu_time);
-    let spent = after.iter().map(|(pid, now)| {
+/// Measures the CPU usage of the descendants of `ancestor` over `duration`, in percent of one core.
+pub(crate) async fn descendant_cpu_usage(ancestor: u32, duration: Duration) -> f64 {
+    let before = map_descendants(ancestor, Process::accumulated_cpu_time);
+    let started = Instant::now();
+    tokio::time::sleep(duration).await;
+    let elapsed_ms = started.elapsed().as_secs_f64() * 1_000.0;
+    let after = map_descendants(ancestor, Process::accumulated_cpu_time);
+    let cpu_ms = after.iter().map(|(pid, now)| {
         let before = before.get(pid).copied().unwrap_or_default();
         now.saturating_sub(before)
     });
-    spent.sum::<u64>() as f64 / passed * 100.0
+    cpu_ms.sum::<u64>() as f64 / elapsed_ms * 100.0
 }
 
 /// Returns the private memory of the page's renderer process in MB, which is the amount freed by
 /// closing the tab. The largest renderer is assumed to be ours. Returns `None` if the system does
 /// not report it.
-pub(crate) fn page_memory_below(ancestor: u32) -> Option<f64> {
-    let own = below(ancestor, |process| {
+pub(crate) fn renderer_memory_mb(ancestor: u32) -> Option<f64> {
+    let private_mb = map_descendants(ancestor, |process| {
         let read = |name| std::fs::read_to_string(format!("/proc/{}/{name}", process.pid())).ok();
-        let shows_pages = read("cmdline")?.contains("--type=renderer");
-        let memory = read("smaps_rollup").filter(|_| shows_pages)?;
+        let is_renderer = read("cmdline")?.contains("--type=renderer");
+        let memory = read("smaps_rollup").filter(|_| is_renderer)?;
         let lines = memory.lines().filter(|line| line.starts_with("Private_"));
         let sizes = lines.filter_map(|line| line.split_whitespace().nth(1)?.parse::<f64>().ok());
         Some(sizes.sum::<f64>() / 1_024.0)
     });
-    own.into_values().flatten().max_by(f64::total_cmp)
+    private_mb.into_values().flatten().max_by(f64::total_cmp)
 }
 
-/// Calls `ask` for each descendant of `ancestor`.
-fn below<T>(ancestor: u32, ask: impl Fn(&Process) -> T) -> BTreeMap<Pid, T> {
+/// Calls `f` for each descendant of `ancestor`.
+fn map_descendants<T>(ancestor: u32, f: impl Fn(&Process) -> T) -> BTreeMap<Pid, T> {
     let Ok(mut system) = System::new() else {
         return BTreeMap::new();
     };
     let kind = ProcessRefreshKind::nothing().with_cpu().without_tasks();
     system.refresh_processes_specifics(ProcessesToUpdate::All, true, kind);
-    let mut family = vec![Pid::from_u32(ancestor)];
+    let mut pids = vec![Pid::from_u32(ancestor)];
     let mut next = 0;
-    while let Some(parent) = family.get(next).copied() {
+    while let Some(parent) = pids.get(next).copied() {
         let processes = system.processes().values();
         let children = processes.filter(|child| child.parent() == Some(parent));
-        family.extend(children.map(Process::pid));
+        pids.extend(children.map(Process::pid));
         next += 1;
     }
-    let family = family.into_iter().skip(1);
-    family
-        .filter_map(|pid| Some((pid, ask(system.process(pid)?))))
+    let pids = pids.into_iter().skip(1);
+    pids.filter_map(|pid| Some((pid, f(system.process(pid)?))))
         .collect()
 }

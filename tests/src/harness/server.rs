@@ -19,12 +19,12 @@ use tokio::task::JoinHandle;
 pub const SUB_PATH: &str = "/course/unit-1/";
 
 /// The path to which browsers report violations of a content security policy.
-pub const REPORTS: &str = "/policy-report";
+pub const CSP_REPORT_PATH: &str = "/policy-report";
 
 /// Server configuration.
 #[derive(Debug, Clone, Default)]
 pub struct Hosting {
-    /// A content security policy for every response. Browsers report violations to [`REPORTS`].
+    /// A content security policy for all responses. Violations are sent to [`CSP_REPORT_PATH`].
     pub policy: Option<String>,
     /// Send `Access-Control-Allow-Origin: *` with every response.
     pub cors: bool,
@@ -33,9 +33,9 @@ pub struct Hosting {
     /// Additional files by path. They take precedence over the built files.
     pub pages: BTreeMap<String, Vec<u8>>,
     /// Send `Cache-Control: max-age=600`, as static hosts do.
-    pub copies: bool,
+    pub cacheable: bool,
     /// Send `Cache-Control: no-cache`, so that only a service worker can serve the page offline.
-    pub always_asks: bool,
+    pub no_cache: bool,
     /// Close all connections without responding, to simulate a network outage.
     pub is_down: bool,
 }
@@ -74,10 +74,10 @@ impl Server {
     pub async fn start(dist: &Path, hosting: Hosting) -> Result<Self> {
         ensure!(
             dist.join("index.html").exists(),
-            "there is no page in {}: build it with `cargo xtask build`",
+            "no index.html in {}: build it with `cargo xtask build`",
             dist.display()
         );
-        let (listener, address) = fresh_origin().await?;
+        let (listener, address) = bind_unused_port().await?;
         let site = Arc::new(Site {
             dist: dist.to_owned(),
             hosting: Mutex::new(Arc::new(hosting)),
@@ -98,7 +98,7 @@ impl Server {
     }
 
     /// Replaces the configuration for subsequent requests.
-    pub fn change(&self, hosting: Hosting) {
+    pub fn reconfigure(&self, hosting: Hosting) {
         *lock(&self.site.hosting) = Arc::new(hosting);
     }
 
@@ -123,14 +123,16 @@ impl Server {
 
 /// Binds a port that no earlier test has used, because a pooled browser retains the storage of
 /// earlier origins.
-async fn fresh_origin() -> Result<(TcpListener, SocketAddr)> {
-    static TAKEN: Mutex<BTreeSet<u16>> = Mutex::new(BTreeSet::new());
+async fn bind_unused_port() -> Result<(TcpListener, SocketAddr)> {
+    static USED_PORTS: Mutex<BTreeSet<u16>> = Mutex::new(BTreeSet::new());
     loop {
         let listener = TcpListener::bind("127.0.0.1:0")
             .await
             .context("no free port")?;
-        let address = listener.local_addr().context("no address")?;
-        if lock(&TAKEN).insert(address.port()) {
+        let address = listener
+            .local_addr()
+            .context("cannot get the local address")?;
+        if lock(&USED_PORTS).insert(address.port()) {
             return Ok((listener, address));
         }
     }
@@ -172,7 +174,7 @@ impl Site {
             path: path.to_owned(),
             status: status.as_u16(),
         });
-        let caching = match (hosting.always_asks, hosting.copies) {
+        let caching = match (hosting.no_cache, hosting.cacheable) {
             (true, _) => "no-cache",
             (false, true) => "max-age=600",
             (false, false) => "no-store",
@@ -182,7 +184,7 @@ impl Site {
             .header(header::CONTENT_TYPE, content_type)
             .header(header::CACHE_CONTROL, caching);
         if let Some(policy) = &hosting.policy {
-            let policy = format!("{policy}; report-uri {REPORTS}");
+            let policy = format!("{policy}; report-uri {CSP_REPORT_PATH}");
             response = response.header(header::CONTENT_SECURITY_POLICY, policy);
         }
         if hosting.cors {
@@ -207,24 +209,24 @@ impl Site {
         let file = format!("{file}{index}");
         let path = match file.rsplit('/').next() {
             // The page loads this test-only program for `?hooks=1`.
-            Some(name @ ("hooks.js" | "hooks_bg.wasm")) => super::root().join(HOOKS).join(name),
+            Some(name @ ("hooks.js" | "hooks_bg.wasm")) => super::root().join(HOOKS_DIR).join(name),
             _ => self.dist.join(&file),
         };
         let read = || std::fs::read(&path).ok();
         match (file.as_str(), &hosting.prelude) {
-            (PRELUDE, Some(script)) => Some(script.clone().into_bytes()),
-            ("index.html", Some(_)) => read().map(|page| with_prelude(&page)),
+            (PRELUDE_FILE, Some(script)) => Some(script.clone().into_bytes()),
+            ("index.html", Some(_)) => read().map(|page| inject_prelude(&page)),
             _ => read(),
         }
     }
 }
 
-const HOOKS: &str = "target/page/hooks";
-const PRELUDE: &str = "e2e-prelude.js";
+const HOOKS_DIR: &str = "target/page/hooks";
+const PRELUDE_FILE: &str = "e2e-prelude.js";
 
-fn with_prelude(page: &[u8]) -> Vec<u8> {
+fn inject_prelude(page: &[u8]) -> Vec<u8> {
     let page = String::from_utf8_lossy(page);
-    let tag = format!("<head><script src=\"./{PRELUDE}\"></script>");
+    let tag = format!("<head><script src=\"./{PRELUDE_FILE}\"></script>");
     page.replacen("<head>", &tag, 1).into_bytes()
 }
 

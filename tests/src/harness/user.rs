@@ -85,9 +85,9 @@ impl Page {
     /// # Errors
     ///
     /// Fails on timeout.
-    pub async fn find_within(&self, selector: &Selector, limit: Duration) -> Result<WebElement> {
+    pub async fn find_within(&self, selector: &Selector, timeout: Duration) -> Result<WebElement> {
         let Selector(css) = selector;
-        let found = until(format!("{css} is there"), limit, || async {
+        let found = until(format!("{css} exists"), timeout, || async {
             let all = self.session.driver.find_all(By::Css(css.as_str())).await?;
             Ok(all.into_iter().next())
         });
@@ -101,25 +101,25 @@ impl Page {
     ///
     /// Fails if the element does not become clickable in time.
     pub async fn click(&self, selector: &Selector) -> Result<()> {
-        let refusal = RefCell::new(String::from("not there"));
+        let last_error = RefCell::new(String::from("element not found"));
         let clicked = until(format!("{selector} can be clicked"), TIMEOUT, || async {
             let Some((element, _)) = self.expand_details(selector).await? else {
                 return Ok(None);
             };
             // The driver does not scroll to an element hidden under a bar at the edge of a panel.
-            if refusal.borrow().contains("intercepted") {
+            if last_error.borrow().contains("intercepted") {
                 element.scroll_into_view().await.ok();
             }
             // The page may replace the element between two commands.
             Ok(element
                 .click()
                 .await
-                .map_err(|error| refusal.replace(error.to_string()))
+                .map_err(|error| last_error.replace(error.to_string()))
                 .ok())
         });
         clicked
             .await
-            .with_context(|| format!("last refusal: {}", refusal.borrow()))
+            .with_context(|| format!("last error: {}", last_error.borrow()))
     }
 
     /// Clicks the center of an element on the stage once it has stopped moving. Firefox's driver
@@ -128,17 +128,17 @@ impl Page {
     /// # Errors
     ///
     /// Fails if the element does not appear or does not stop moving in time.
-    pub async fn press_on(&self, selector: &Selector) -> Result<()> {
-        let place = "const middle = () => {
+    pub async fn click_center(&self, selector: &Selector) -> Result<()> {
+        let script = "const center = () => {
                 const box = document.querySelector(a[0])?.getBoundingClientRect();
                 return box ? [box.x + box.width / 2, box.y + box.height / 2].map(Math.round) : null;
             };
-            const before = middle();
+            const before = center();
             await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));
-            return String(before) === String(middle()) ? before : null;";
-        let what = format!("{selector} stands still");
+            return String(before) === String(center()) ? before : null;";
+        let description = format!("{selector} stops moving");
         let selector = [json!(selector.0)];
-        let [x, y]: [i64; 2] = until(what, TIMEOUT, || self.task(place, &selector)).await?;
+        let [x, y]: [i64; 2] = until(description, TIMEOUT, || self.task(script, &selector)).await?;
         let chain = self.session.pointer();
         chain.move_to(x, y).click().perform().await?;
         Ok(())
@@ -150,7 +150,7 @@ impl Page {
     ///
     /// Fails on timeout.
     pub async fn expand(&self, selector: &Selector) -> Result<()> {
-        until(format!("{selector} is unfolded"), TIMEOUT, || async {
+        until(format!("{selector} is expanded"), TIMEOUT, || async {
             let found = self.expand_details(selector).await?;
             let was_closed = found.is_some_and(|(_, was_closed)| was_closed);
             Ok((!was_closed).then_some(()))
@@ -229,21 +229,26 @@ impl Page {
     /// # Errors
     ///
     /// Fails on timeout.
-    pub async fn data_is(&self, selector: &Selector, name: &str, wanted: &str) -> Result<()> {
-        let seen = RefCell::new(None);
+    pub async fn wait_for_data(
+        &self,
+        selector: &Selector,
+        name: &str,
+        expected: &str,
+    ) -> Result<()> {
+        let last_seen = RefCell::new(None);
         let script = "return document.querySelector(arguments[0])?.dataset[arguments[1]] ?? null";
-        let what = format!("{name} of {selector} is {wanted:?}");
-        let found = until(what, TIMEOUT, || async {
+        let description = format!("{name} of {selector} is {expected:?}");
+        let found = until(description, TIMEOUT, || async {
             let value: Option<String> = self
                 .script(script, &[json!(selector.0), json!(name)])
                 .await?;
-            let matches = value.as_deref() == Some(wanted);
-            seen.replace(value);
+            let matches = value.as_deref() == Some(expected);
+            last_seen.replace(value);
             Ok(matches.then_some(()))
         });
         found
             .await
-            .with_context(|| format!("last seen: {:?}", seen.borrow()))
+            .with_context(|| format!("last seen: {:?}", last_seen.borrow()))
     }
 
     /// Returns whether an element is visible.
@@ -251,7 +256,7 @@ impl Page {
     /// # Errors
     ///
     /// Fails if the browser does not respond.
-    pub async fn shows(&self, selector: &Selector) -> Result<bool> {
+    pub async fn is_visible(&self, selector: &Selector) -> Result<bool> {
         match self
             .session
             .driver
@@ -271,7 +276,7 @@ impl Page {
     ///
     /// Fails if the element does not appear or its text stays empty.
     pub async fn text(&self, selector: &Selector) -> Result<String> {
-        until(format!("{selector} shows a text"), TIMEOUT, || async {
+        until(format!("{selector} has visible text"), TIMEOUT, || async {
             let text = self.find(selector).await?.text().await?;
             Ok((!text.trim().is_empty()).then_some(text))
         })

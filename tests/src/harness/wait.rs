@@ -19,25 +19,29 @@ const POLL_INTERVALS: (Duration, Duration) =
 ///
 /// # Errors
 ///
-/// Fails if `limit` elapses or the probe fails. In both cases, the error includes `what`.
-pub async fn until<T, F, Fut>(what: impl Display, limit: Duration, mut probe: F) -> Result<T>
+/// Fails if `timeout` elapses or the probe fails. In both cases, the error includes `description`.
+pub async fn until<T, F, Fut>(
+    description: impl Display,
+    timeout: Duration,
+    mut probe: F,
+) -> Result<T>
 where
     F: FnMut() -> Fut,
     Fut: Future<Output = Result<Option<T>>>,
 {
     let started = Instant::now();
-    let (mut pause, longest) = POLL_INTERVALS;
+    let (mut interval, max_interval) = POLL_INTERVALS;
     loop {
         let found = probe()
             .await
-            .with_context(|| format!("while waiting until {what}"))?;
+            .with_context(|| format!("while waiting until {description}"))?;
         if let Some(found) = found {
             return Ok(found);
         }
-        if started.elapsed() > limit {
-            bail!("waited {} s in vain until {what}", limit.as_secs());
+        if started.elapsed() > timeout {
+            bail!("timed out after {timeout:?} waiting until {description}");
         }
-        tokio::time::sleep(pause).await;
-        pause = longest.min(pause * 2);
+        tokio::time::sleep(interval).await;
+        interval = max_interval.min(interval * 2);
     }
 }

@@ -25,7 +25,7 @@ impl<E, S: Default> Default for Disk<E, S> {
 impl<E, S> Disk<E, S> {
     /// Writes `entries` starting at index `first`, replacing any existing entries from there on.
     pub(super) fn write(&mut self, first: u64, entries: impl IntoIterator<Item = E>) {
-        let kept = usize::try_from(first - self.truncated - 1).expect("it fits in memory");
+        let kept = usize::try_from(first - self.truncated - 1).expect("offset should fit in usize");
         self.entries.truncate(kept);
         self.entries.extend(entries);
     }

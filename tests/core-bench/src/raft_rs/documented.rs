@@ -29,21 +29,23 @@ impl Core for RaftRs {
         let voters: Vec<u64> = (1..=voters).collect();
         let storage = MemStorage::new_with_conf_state((voters, Vec::new()));
         Self {
-            node: super::node(id, storage),
+            node: super::new_node(id, storage),
         }
     }
 
     fn campaign(&mut self) {
-        self.node.campaign().expect("it may campaign");
+        self.node.campaign().expect("failed to campaign");
     }
 
-    fn leads(&self) -> bool {
+    fn is_leader(&self) -> bool {
         self.node.raft.state == StateRole::Leader
     }
 
     fn propose(&mut self, batch: impl ExactSizeIterator<Item = Vec<u8>>) {
         for data in batch {
-            self.node.propose(Vec::new(), data).expect("it leads");
+            self.node
+                .propose(Vec::new(), data)
+                .expect("the leader should accept proposals");
         }
     }
 
@@ -52,7 +54,7 @@ impl Core for RaftRs {
     }
 
     fn step(&mut self, message: Message) {
-        self.node.step(message).expect("an honest message");
+        self.node.step(message).expect("failed to step message");
     }
 
     fn drain(&mut self, (): &mut (), out: &mut Vec<Message>, applied: &mut Applied) {
@@ -61,11 +63,13 @@ impl Core for RaftRs {
             if !ready.messages().is_empty() {
                 send(&mut ready.take_messages(), out);
             }
-            assert!(ready.snapshot().is_empty(), "nobody falls behind the log");
+            assert!(ready.snapshot().is_empty(), "unexpected snapshot");
             apply(&ready.take_committed_entries(), applied);
             if !ready.entries().is_empty() {
                 let mut store = self.node.mut_store().wl();
-                store.append(ready.entries()).expect("they follow the log");
+                store
+                    .append(ready.entries())
+                    .expect("failed to append entries");
             }
             if let Some(state) = ready.hs() {
                 self.node.mut_store().wl().set_hardstate(state.clone());
@@ -84,15 +88,18 @@ impl Core for RaftRs {
         }
     }
 
-    fn receiver(message: &Message) -> u64 {
+    fn recipient(message: &Message) -> u64 {
         message.to
     }
 
     fn compact(&mut self, keep: u64) {
         let store = self.node.mut_store();
-        let last = store.last_index().expect("it is in memory");
+        let last = store.last_index().expect("failed to read the last index");
         // The index of the first entry to keep.
         let first = (last + 1).saturating_sub(keep);
-        store.wl().compact(first).expect("it is in the log");
+        store
+            .wl()
+            .compact(first)
+            .expect("failed to compact the log");
     }
 }

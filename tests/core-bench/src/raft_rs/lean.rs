@@ -20,17 +20,17 @@ use crate::core::{Applied, Core, send};
 
 /// A raft-rs peer in the lean setup.
 pub struct RaftRsLean {
-    node: RawNode<Rows>,
+    node: RawNode<LeanStorage>,
 }
 
 /// The storage that raft-rs reads from.
-struct Rows {
+struct LeanStorage {
     disk: Disk<Entry, HardState>,
     truncated_term: u64,
     voters: Vec<u64>,
 }
 
-impl Storage for Rows {
+impl Storage for LeanStorage {
     fn initial_state(&self) -> Result<RaftState> {
         let voters = ConfState::from((self.voters.clone(), Vec::new()));
         Ok(RaftState::new(self.disk.state.clone(), voters))
@@ -83,28 +83,30 @@ impl Core for RaftRsLean {
     type Host = ();
 
     fn new(id: u64, voters: u64, _seed: u64) -> Self {
-        let rows = Rows {
+        let storage = LeanStorage {
             disk: Disk::default(),
             truncated_term: 0,
             voters: (1..=voters).collect(),
         };
         Self {
-            node: super::node(id, rows),
+            node: super::new_node(id, storage),
         }
     }
 
     fn campaign(&mut self) {
-        self.node.campaign().expect("it may campaign");
+        self.node.campaign().expect("failed to campaign");
     }
 
-    fn leads(&self) -> bool {
+    fn is_leader(&self) -> bool {
         self.node.raft.state == StateRole::Leader
     }
 
     fn propose(&mut self, mut batch: impl ExactSizeIterator<Item = Vec<u8>>) {
         if batch.len() == 1 {
-            let data = batch.next().expect("one");
-            self.node.propose(Vec::new(), data).expect("it leads");
+            let data = batch.next().expect("batch has one command");
+            self.node
+                .propose(Vec::new(), data)
+                .expect("the leader should accept proposals");
             return;
         }
         let entry = |data| Entry {
@@ -117,7 +119,9 @@ impl Core for RaftRsLean {
             ..Message::default()
         };
         message.set_msg_type(MessageType::MsgPropose);
-        self.node.step(message).expect("it leads");
+        self.node
+            .step(message)
+            .expect("the leader should accept proposals");
     }
 
     fn tick(&mut self) {
@@ -125,7 +129,7 @@ impl Core for RaftRsLean {
     }
 
     fn step(&mut self, message: Message) {
-        self.node.step(message).expect("an honest message");
+        self.node.step(message).expect("failed to step message");
     }
 
     // The steps follow the order given in the raft-rs documentation.
@@ -153,14 +157,14 @@ impl Core for RaftRsLean {
         }
     }
 
-    fn receiver(message: &Message) -> u64 {
+    fn recipient(message: &Message) -> u64 {
         message.to
     }
 
     fn compact(&mut self, keep: u64) {
-        let rows = self.node.mut_store();
-        if let Some(entry) = rows.disk.compact(keep) {
-            rows.truncated_term = entry.term;
+        let storage = self.node.mut_store();
+        if let Some(entry) = storage.disk.compact(keep) {
+            storage.truncated_term = entry.term;
         }
     }
 }

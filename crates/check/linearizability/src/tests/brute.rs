@@ -218,7 +218,7 @@ fn matches_brute_force() {
 }
 
 #[test]
-#[ignore = "further seeds"]
+#[ignore = "slow: more seeds"]
 fn matches_brute_force_on_more_seeds() {
     compare_with_brute_force(40_000, 1 << 32);
 }

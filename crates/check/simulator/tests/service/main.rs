@@ -91,7 +91,7 @@ mod restart_over_slow_link {
     }
 
     #[test]
-    #[ignore = "further seeds"]
+    #[ignore = "slow: more seeds"]
     fn catches_up_on_more_seeds() {
         check_log_catch_up(&MORE_SEEDS);
         check_snapshot_catch_up(&MORE_SEEDS);
@@ -115,7 +115,7 @@ fn split_during_move_leaves_no_extra_replica() {
 }
 
 #[test]
-#[ignore = "further seeds"]
+#[ignore = "slow: more seeds"]
 fn stays_available_on_more_seeds() {
     check_full_leader_disk(&MORE_SEEDS);
     check_leader_with_one_follower(&MORE_SEEDS);
@@ -319,7 +319,7 @@ mod snapshot_over_slow_link {
     }
 
     #[test]
-    #[ignore = "further seeds"]
+    #[ignore = "slow: more seeds"]
     fn shares_link_on_more_seeds() {
         check_shared_link(12);
     }

@@ -61,7 +61,7 @@ fn random_faults_preserve_safety() {
 }
 
 #[test]
-#[ignore = "further seeds"]
+#[ignore = "slow: more seeds"]
 fn random_faults_preserve_safety_on_more_seeds() {
     check_random_faults(40..100);
 }

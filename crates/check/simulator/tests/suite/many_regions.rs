@@ -174,7 +174,7 @@ fn regions_survive_moves_and_scheduler_crashes() {
 }
 
 #[test]
-#[ignore = "further seeds"]
+#[ignore = "slow: more seeds"]
 fn regions_survive_faults_on_more_seeds() {
     for nth in 0..12 {
         run(4 + nth, config(4 + nth, &[]));

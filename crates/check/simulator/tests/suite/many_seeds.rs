@@ -144,7 +144,7 @@ fn random_groups_are_safe_and_converge() {
 }
 
 #[test]
-#[ignore = "further seeds"]
+#[ignore = "slow: more seeds"]
 fn random_groups_are_safe_on_more_seeds() {
     check_seeds(SEEDS..SEEDS + MORE_SEEDS);
 }

@@ -61,7 +61,7 @@ fn store_and_raft_soaks_pass() {
 }
 
 #[test]
-#[ignore = "further seeds"]
+#[ignore = "slow: more seeds"]
 fn store_and_raft_soaks_pass_on_more_seeds() {
     run_soak(Profile::Raft, MORE_SEEDS);
     check_liveness(&run_soak(Profile::Store, MORE_SEEDS));
@@ -80,7 +80,7 @@ fn multiraft_soak_passes() {
 }
 
 #[test]
-#[ignore = "further seeds"]
+#[ignore = "slow: more seeds"]
 fn long_multiraft_soak_covers_all_events() {
     let all = run_soak(Profile::MultiRaft, MANY_REGION_SEEDS);
     check_liveness(&all);

@@ -240,7 +240,7 @@ fn run_go_raft(program: &Path, seed: u32, bug: &str) -> String {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "requires Go"]
 fn documented_go_helper_logs_checkable_states() {
     let dir = tempfile::tempdir().expect("failed to create temp dir");
     let program = build_go_raft(dir.path());

@@ -12,7 +12,7 @@ use tokio::sync::{RwLock, Semaphore};
 
 use super::browser::{Kind, Options, Session};
 use super::page::Page;
-use super::pool::{self, Waiting, in_shared_runtime};
+use super::pool::{self, WaitingGuard, in_shared_runtime};
 use super::server::{Hosting, Server};
 use super::target;
 
@@ -25,9 +25,9 @@ pub const SIMULATED: &str = "&disks=simulated";
 /// every open page keeps rendering while it waits.
 static SLOTS: Semaphore = Semaphore::const_new(2);
 /// Most tests take a read lock. Tests that need the whole machine take the write lock.
-static MACHINE: RwLock<()> = RwLock::const_new(());
-/// Time for all tests to start and queue up.
-const ALL_WAIT: Duration = Duration::from_secs(1);
+static MACHINE_LOCK: RwLock<()> = RwLock::const_new(());
+/// How long an exclusive test waits, so that the concurrent tests can queue up first.
+const EXCLUSIVE_START_DELAY: Duration = Duration::from_secs(1);
 
 /// The per-test fixture.
 #[derive(Debug)]
@@ -39,7 +39,7 @@ pub struct Fixture {
     /// A server for the built page, with the default configuration.
     pub server: Server,
     /// Whether the test has exclusive use of the machine.
-    is_alone: bool,
+    is_exclusive: bool,
     sessions: Mutex<Vec<Arc<Session>>>,
 }
 
@@ -55,7 +55,7 @@ where
 {
     run(
         false,
-        Box::new(|bench| async { body(bench).await }.boxed_local()),
+        Box::new(|fixture| async { body(fixture).await }.boxed_local()),
     )
     .await
 }
@@ -72,7 +72,7 @@ where
 {
     run(
         true,
-        Box::new(|bench| async { body(bench).await }.boxed_local()),
+        Box::new(|fixture| async { body(fixture).await }.boxed_local()),
     )
     .await
 }
@@ -80,19 +80,19 @@ where
 /// A type-erased test body, so that the surrounding code is compiled only once.
 type Body<'a> = Box<dyn FnOnce(Arc<Fixture>) -> LocalBoxFuture<'a, Result<()>> + 'a>;
 
-async fn run(alone: bool, body: Body<'_>) -> Result<()> {
-    let waiting = Waiting::new();
+async fn run(exclusive: bool, body: Body<'_>) -> Result<()> {
+    let waiting = WaitingGuard::new();
     // Concurrent tests take the lock immediately, so exclusive tests run last and wait only once
     // for the machine to become free.
-    let (_shared, _reserved) = if alone {
-        tokio::time::sleep(ALL_WAIT).await;
-        (None, Some(MACHINE.write().await))
+    let (_shared, _exclusive) = if exclusive {
+        tokio::time::sleep(EXCLUSIVE_START_DELAY).await;
+        (None, Some(MACHINE_LOCK.write().await))
     } else {
-        (Some(MACHINE.read().await), None)
+        (Some(MACHINE_LOCK.read().await), None)
     };
-    let _place = SLOTS.acquire().await.context("the suite is over")?;
+    let _permit = SLOTS.acquire().await.context("the semaphore is closed")?;
     drop(waiting);
-    in_shared_runtime(carry_out(alone, body)).await
+    in_shared_runtime(run_with_fixture(exclusive, body)).await
 }
 
 /// Returns the full name of the running test.
@@ -100,33 +100,30 @@ fn test_path() -> String {
     std::thread::current().name().unwrap_or("main").to_owned()
 }
 
-async fn carry_out(alone: bool, body: Body<'_>) -> Result<()> {
-    if alone {
-        pool::end_all(|session| session.is_calm).await;
+async fn run_with_fixture(exclusive: bool, body: Body<'_>) -> Result<()> {
+    if exclusive {
+        pool::shut_down_idle(|session| session.is_low_cpu).await;
     }
     let started = Instant::now();
-    let bench = Arc::new(Fixture::new(alone).await?);
-    let outcome = AssertUnwindSafe(body(Arc::clone(&bench)))
+    let fixture = Arc::new(Fixture::new(exclusive).await?);
+    let outcome = AssertUnwindSafe(body(Arc::clone(&fixture)))
         .catch_unwind()
         .await;
     let outcome = outcome.unwrap_or_else(|panic| Err(anyhow!("{}", panic_message(&*panic))));
-    bench.tear_down(outcome.is_err()).await;
+    fixture.tear_down(outcome.is_err()).await;
     pool::shut_down_if_unused().await;
     let seconds = started.elapsed().as_secs_f32();
-    say(&format!(
+    log_line(&format!(
         "{} in {}: {seconds:.1} s",
-        bench.name,
-        bench.kind.name()
+        fixture.name,
+        fixture.kind.name()
     ));
     outcome
 }
 
 /// Prints a line to the test log.
-#[expect(
-    clippy::print_stdout,
-    reason = "a test's own words belong to its output"
-)]
-pub fn say(line: &str) {
+#[expect(clippy::print_stdout, reason = "the test runner captures stdout")]
+pub fn log_line(line: &str) {
     println!("{line}");
 }
 
@@ -137,19 +134,19 @@ fn panic_message(panic: &(dyn std::any::Any + Send)) -> String {
 }
 
 impl Fixture {
-    async fn new(is_alone: bool) -> Result<Self> {
+    async fn new(is_exclusive: bool) -> Result<Self> {
         let path = test_path();
         let name = path.rsplit("::").next().unwrap_or(&path).to_owned();
-        let server = Server::start(&dist(), Hosting::default()).await?;
-        let bench = Self {
-            kind: Kind::chosen()?,
+        let server = Server::start(&dist_dir(), Hosting::default()).await?;
+        let fixture = Self {
+            kind: Kind::from_env()?,
             name,
             server,
-            is_alone,
+            is_exclusive,
             sessions: Mutex::new(Vec::new()),
         };
-        bench.remove_artifacts()?;
-        Ok(bench)
+        fixture.remove_artifacts()?;
+        Ok(fixture)
     }
 
     /// Removes the artifacts of this test's previous run.
@@ -173,8 +170,8 @@ impl Fixture {
     /// # Errors
     ///
     /// Fails if the server cannot start.
-    pub async fn host(&self, hosting: Hosting) -> Result<Server> {
-        Server::start(&dist(), hosting).await
+    pub async fn serve(&self, hosting: Hosting) -> Result<Server> {
+        Server::start(&dist_dir(), hosting).await
     }
 
     /// Builds a cluster name from `purpose` and the test's name, truncated to 60 bytes.
@@ -196,7 +193,7 @@ impl Fixture {
     ///
     /// Fails if the browser or its driver is missing or does not start.
     pub async fn browser(&self, options: &Options) -> Result<Arc<Session>> {
-        let usual = match self.kind {
+        let pool_options = match self.kind {
             Kind::Chromium => Options {
                 downloads: options.downloads.clone(),
                 ..Options::default()
@@ -204,18 +201,18 @@ impl Fixture {
             Kind::Firefox => Options::default(),
         };
         // Tests with custom options get a dedicated browser.
-        let shares = *options == usual;
-        let idle = if shares {
-            pool::take(!self.is_alone)
+        let is_shared = *options == pool_options;
+        let idle = if is_shared {
+            pool::take(!self.is_exclusive)
         } else {
             None
         };
         let session = match idle {
             Some(session) => session,
-            None => self.start(options, shares).await?,
+            None => self.start(options, is_shared).await?,
         };
-        if let Some(folder) = &options.downloads {
-            session.download_to(folder).await?;
+        if let Some(dir) = &options.downloads {
+            session.set_download_dir(dir).await?;
         }
         self.sessions().push(Arc::clone(&session));
         Ok(session)
@@ -225,7 +222,7 @@ impl Fixture {
         let number = self.sessions().len();
         let log = target("e2e")?.join(format!("{}-driver-{number}.log", self.file_stem()));
         let options = Options {
-            calm: !self.is_alone,
+            low_cpu: !self.is_exclusive,
             ..options.clone()
         };
         let session = Session::start(self.kind, &options, &log, is_shared).await?;
@@ -233,13 +230,13 @@ impl Fixture {
     }
 
     /// Opens the page with a simulated cluster, which avoids starting a worker and a database per
-    /// store. `more` is appended to the query string.
+    /// store. `params` is appended to the query string.
     ///
     /// # Errors
     ///
     /// Fails if the page does not open.
-    pub async fn page(&self, more: &str) -> Result<Page> {
-        self.live_page(&format!("{SIMULATED}{more}")).await
+    pub async fn page(&self, params: &str) -> Result<Page> {
+        self.live_page(&format!("{SIMULATED}{params}")).await
     }
 
     /// Like [`Fixture::page`], but each store has its own worker and database, as in production.
@@ -248,19 +245,19 @@ impl Fixture {
     /// # Errors
     ///
     /// Fails if the page does not open.
-    pub async fn live_page(&self, more: &str) -> Result<Page> {
+    pub async fn live_page(&self, params: &str) -> Result<Page> {
         let session = self.browser(&Options::default()).await?;
-        let page = Page::new(session, &self.page_url(more));
+        let page = Page::new(session, &self.page_url(params));
         page.open().await?;
         Ok(page)
     }
 
     /// Returns the page URL for the test's cluster. The cluster has a single region replicated on
-    /// every store, unless the query parameters in `more` override that.
+    /// every store, unless the query parameters in `params` override that.
     #[must_use]
-    pub fn page_url(&self, more: &str) -> String {
+    pub fn page_url(&self, params: &str) -> String {
         self.server.url(&format!(
-            "/?hooks=1&cluster={}{ONE_REGION}{more}",
+            "/?hooks=1&cluster={}{ONE_REGION}{params}",
             self.cluster("c")
         ))
     }
@@ -278,55 +275,55 @@ impl Fixture {
     async fn tear_down(&self, failed: bool) {
         let sessions: Vec<Arc<Session>> = self.sessions().drain(..).collect();
         for (number, session) in sessions.iter().enumerate() {
-            if failed && let Err(error) = self.keep(session, number).await {
-                say(&format!(
-                    "nothing could be kept of browser {number}: {error:#}"
+            if failed && let Err(error) = self.save_artifacts(session, number).await {
+                log_line(&format!(
+                    "failed to save artifacts of browser {number}: {error:#}"
                 ));
             }
             if failed || !session.is_shared || pool::release(session).await.is_err() {
-                session.end().await;
+                session.shut_down().await;
             }
         }
     }
 
     /// Saves a screenshot, the HTML, the console log and the last frame for debugging a failure.
-    async fn keep(&self, session: &Session, number: usize) -> Result<()> {
-        if session.is_gone() {
+    async fn save_artifacts(&self, session: &Session, number: usize) -> Result<()> {
+        if session.is_closed() {
             return Ok(());
         }
-        let folder = target("e2e")?;
-        let file = |what: &str| folder.join(format!("{}-{number}{what}", self.file_stem()));
-        let kept = [
-            write(&file(".png"), session.screenshot().await),
-            write(
+        let dir = target("e2e")?;
+        let file = |suffix: &str| dir.join(format!("{}-{number}{suffix}", self.file_stem()));
+        let reports = [
+            save_artifact(&file(".png"), session.screenshot().await),
+            save_artifact(
                 &file(".html"),
                 session.source().await.map(String::into_bytes),
             ),
-            write(
+            save_artifact(
                 &file("-console.log"),
                 session.console().await.map(String::into_bytes),
             ),
-            write(
+            save_artifact(
                 &file("-frame.json"),
                 session.last_frame().await.map(String::into_bytes),
             ),
         ];
-        for line in kept {
-            say(&line);
+        for line in reports {
+            log_line(&line);
         }
         Ok(())
     }
 }
 
-fn write(path: &Path, bytes: Result<Vec<u8>>) -> String {
+fn save_artifact(path: &Path, bytes: Result<Vec<u8>>) -> String {
     let written = bytes.and_then(|bytes| Ok(std::fs::write(path, bytes)?));
     match written {
-        Ok(()) => format!("kept {}", path.display()),
-        Err(error) => format!("not kept {}: {error:#}", path.display()),
+        Ok(()) => format!("saved {}", path.display()),
+        Err(error) => format!("failed to save {}: {error:#}", path.display()),
     }
 }
 
 /// Returns the directory that contains the built page.
-fn dist() -> PathBuf {
+fn dist_dir() -> PathBuf {
     std::env::var_os("E2E_DIST").map_or_else(|| super::root().join("dist"), PathBuf::from)
 }
