@@ -1,7 +1,7 @@
 //! Stands in for the conductor's worker: the same engine, but synchronous and without real time.
 
 use cluster::{
-    HistoryJudge, Server,
+    HistoryChecker, Server,
     sim::{Simulation, SimulationConfig},
 };
 use mutants::RULE_REGISTRIES;
@@ -13,7 +13,7 @@ use types::{frame::Pace, settings::Settings};
 pub(crate) struct FakeConductor {
     pub(crate) sim: Simulation<Server>,
     pub(crate) pace: Pace,
-    history: HistoryJudge,
+    history: HistoryChecker,
     is_violated: bool,
 }
 
@@ -31,7 +31,7 @@ impl FakeConductor {
         Self {
             sim,
             pace,
-            history: HistoryJudge::new(true),
+            history: HistoryChecker::new(true),
             is_violated: false,
         }
     }
@@ -51,13 +51,13 @@ impl FakeConductor {
                     disks: DiskKind::Simulated,
                 });
             }
-            ToConductor::Act { ask, action } => {
+            ToConductor::Act { id, action } => {
                 let result = self.sim.act(action);
-                return Some(FromConductor::Acted { ask, result });
+                return Some(FromConductor::Acted { id, result });
             }
-            ToConductor::Query { ask, query } => {
+            ToConductor::Query { id, query } => {
                 let result = self.answer(query);
-                return Some(FromConductor::Answer { ask, result });
+                return Some(FromConductor::Answer { id, result });
             }
             ToConductor::Run(run) => self.run(run),
             ToConductor::Show(region) => self.sim.conductor_mut().show(region),

@@ -16,7 +16,7 @@ use js_sys::{Function, Promise, Reflect};
 use protocol::{BUILD, FromConductor, ToConductor};
 use types::{
     action::Action,
-    frame::{Frame, Life, OperationState},
+    frame::{Frame, OperationState, ProcessStatus},
     id::StoreId,
     raft::Role,
     settings::Settings,
@@ -36,7 +36,7 @@ const TIMEOUT_MS: u64 = 60_000;
 
 macro_rules! locale {
     ($lang:expr, $($file:literal),*) => {
-        Locale::read($lang, concat!($(include_str!(concat!("../../www/locales/", $file))),*))
+        Locale::parse($lang, concat!($(include_str!(concat!("../../www/locales/", $file))),*))
     };
 }
 
@@ -98,7 +98,7 @@ impl Component for Root {
         state.appearance.lang.pick(&EN, &ZH).with(|locale| {
             view::page(ViewContext {
                 state,
-                words: locale,
+                locale,
                 terms: Some(locale),
                 lab: &Assets::default(),
                 send: &send,
@@ -199,7 +199,7 @@ impl Page {
 
     fn send(&mut self, message: ToConductor) -> Option<FromConductor> {
         match message {
-            ToConductor::Renew {
+            ToConductor::Reset {
                 settings,
                 is_paused,
             } => self.conductor.handle(ToConductor::Open {
@@ -298,7 +298,10 @@ impl Page {
     /// Runs until the shown region has a leader that has committed its log.
     pub(crate) async fn wait_for_leader(&mut self) -> StoreId {
         self.run_until(|frame| {
-            let running = frame.stores.iter().filter(|store| store.life == Life::Up);
+            let running = frame
+                .stores
+                .iter()
+                .filter(|store| store.life == ProcessStatus::Up);
             let leaders = running.filter(|store| store.role == Role::Leader);
             let leader = leaders.max_by_key(|store| store.term)?;
             (leader.commit == leader.last.index).then_some(leader.id)

@@ -5,6 +5,7 @@
 
 mod basics;
 mod browser_faults;
+mod budgets;
 mod checks;
 mod clusters;
 mod commands;
@@ -14,7 +15,6 @@ mod element;
 mod embed;
 mod examples;
 mod explanations;
-mod figures;
 mod finder;
 mod first_visit;
 mod forms;
@@ -47,7 +47,6 @@ mod screens;
 mod store_state;
 mod submissions;
 mod time;
-mod transfer;
 mod trunk_serve;
 mod workers;
 mod workloads;

@@ -130,9 +130,9 @@ async fn reload_offline(page: &Page, server: &Server) -> Result<[String; 2]> {
 
 #[tokio::test]
 async fn page_opens_offline_after_one_visit() -> Result<()> {
-    run_parallel(|bench| async move {
-        let server = bench.serve(static_host()).await?;
-        let session = bench.browser(&Options::default()).await?;
+    run_parallel(|fixture| async move {
+        let server = fixture.serve(static_host()).await?;
+        let session = fixture.browser(&Options::default()).await?;
         let page = Page::new(session, &server.url(&format!("{SUB_PATH}?stores=3")));
         // Any file on the host works as a context for creating a build.
         let file = server.url(&format!("{SUB_PATH}offline.js"));
@@ -157,9 +157,9 @@ async fn page_opens_offline_after_one_visit() -> Result<()> {
 
 #[tokio::test]
 async fn new_build_replaces_cached_build_atomically() -> Result<()> {
-    run_parallel(|bench| async move {
-        let server = bench.serve(static_host()).await?;
-        let session = bench.browser(&Options::default()).await?;
+    run_parallel(|fixture| async move {
+        let server = fixture.serve(static_host()).await?;
+        let session = fixture.browser(&Options::default()).await?;
         let page = Page::new(session, &server.url(SUB_PATH));
         page.session.driver.goto(page.url.as_str()).await?;
         page.wait_for_phase("open").await?;

@@ -36,8 +36,8 @@ pub(crate) const FREE_TEXT_LOG: &str = "S0 becomes leader in term 2\nS1 becomes 
 
 #[tokio::test]
 async fn dropped_log_shows_violation_and_example_run() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("").await?;
         page.leader().await?;
         let _: serde_json::Value = page.task(DROP_LOG, &[json!(DOUBLE_VOTE_LOG)]).await?;
         let report = by("own-log-report").with("verdict", "broken");
@@ -52,8 +52,8 @@ async fn dropped_log_shows_violation_and_example_run() -> Result<()> {
 
 #[tokio::test]
 async fn uncheckable_log_suggests_kit() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("").await?;
         page.leader().await?;
         let _: serde_json::Value = page.task(DROP_LOG, &[json!(FREE_TEXT_LOG)]).await?;
         let report = by("own-log-report").with("verdict", "nothing");
@@ -66,8 +66,8 @@ async fn uncheckable_log_suggests_kit() -> Result<()> {
 
 #[tokio::test]
 async fn example_log_shows_violation() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("").await?;
         page.leader().await?;
         page.click(&by("cluster-menu")).await?;
         page.click(&by("own-log-open")).await?;
@@ -79,7 +79,7 @@ async fn example_log_shows_violation() -> Result<()> {
         let marks = "return document.querySelectorAll('[data-testid=timeline-moment]').length;";
         ensure!(page.task::<u32>(marks, &[]).await? == 2);
         wait_for_text(&page, "own-fields", "vote").await?;
-        audit_page(&page, bench.kind, "the run in a log").await?;
+        audit_page(&page, fixture.kind, "the run in a log").await?;
         page.click(&by("own-back")).await?;
         // The test's failure message links to the symptom finder.
         page.click(&by("own-log-finder")).await?;

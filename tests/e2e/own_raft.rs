@@ -5,7 +5,10 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 use serde_json::json;
-use tests::harness::{Page, TIMEOUT, by, root, run_parallel, until};
+use tests::harness::{
+    Page, TIMEOUT, build_lab, build_patched_lab, by, choose_file, copy_dir, root, run_parallel,
+    until,
+};
 use tokio::process::Command;
 use types::frame::Frame;
 
@@ -93,60 +96,6 @@ fn module_from_other_kit() -> Vec<u8> {
     .concat()
 }
 
-fn copy_dir(from: &Path, to: &Path) -> Result<()> {
-    std::fs::create_dir_all(to)?;
-    for entry in std::fs::read_dir(from)? {
-        let entry = entry?;
-        let target = to.join(entry.file_name());
-        match entry.path().is_dir() {
-            true => copy_dir(&entry.path(), &target)?,
-            false => std::fs::copy(entry.path(), &target).map(drop)?,
-        }
-    }
-    Ok(())
-}
-
-/// Builds a solution of our lab, with one change in its code.
-pub(crate) async fn build_lab(dir: &Path, change: Option<(&str, &str)>) -> Result<PathBuf> {
-    build_patched_lab(dir, "mutex/raft.go", change).await
-}
-
-/// Builds the directory that contains a file of our lab, with one change to that file.
-pub(crate) async fn build_patched_lab(
-    dir: &Path,
-    file: &str,
-    change: Option<(&str, &str)>,
-) -> Result<PathBuf> {
-    let lab = dir.join(if change.is_some() { "bug" } else { "good" });
-    copy_dir(&root().join("tests/lab"), &lab)?;
-    if let Some((old, new)) = change {
-        let path = lab.join(file);
-        let code = std::fs::read_to_string(&path)?;
-        ensure!(code.contains(old), "`{old}` not found in the solution");
-        std::fs::write(&path, code.replacen(old, new, 1))?;
-    }
-    let solution = file.split('/').next().unwrap_or_default();
-    run_kit(&lab, &format!("./{solution}")).await
-}
-
-/// Runs the kit as a student would, and returns the path of its output.
-async fn run_kit(lab: &Path, solution: &str) -> Result<PathBuf> {
-    let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
-    let kit = Path::new(&page).join("raftkit.go");
-    let mut command = Command::new("go");
-    command.arg("run").arg(kit).arg(solution).current_dir(lab);
-    let output = command.output().await.context("failed to run go")?;
-    let stderr = String::from_utf8_lossy(&output.stderr);
-    ensure!(output.status.success(), "{stderr}");
-    Ok(lab.join("raft.wasm"))
-}
-
-pub(crate) async fn choose_file(page: &Page, file: &Path) -> Result<()> {
-    let field = page.find(&by("own-file")).await?;
-    field.send_keys(file.to_string_lossy()).await?;
-    Ok(())
-}
-
 /// Stops the search, which would otherwise take a CPU core from other tests for minutes.
 pub(crate) async fn stop_search(page: &Page) -> Result<()> {
     page.find_within(&by("own-stop"), TIMEOUT * 4).await?;
@@ -169,8 +118,8 @@ pub(crate) async fn wait_for_text(page: &Page, id: &str, text: &str) -> Result<(
 
 #[tokio::test]
 async fn invalid_or_malicious_file_is_rejected() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("&own_raft=1").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&own_raft=1").await?;
         let cases = [
             (
                 "notes.txt",
@@ -202,7 +151,7 @@ async fn invalid_or_malicious_file_is_rejected() -> Result<()> {
             drop_file(&page, name, &bytes).await?;
             wait_for_text(&page, "own-refused", text).await?;
         }
-        audit_page(&page, bench.kind, "a rejected file").await?;
+        audit_page(&page, fixture.kind, "a rejected file").await?;
         // Switch the language without a reload.
         page.click(&by("settings-open")).await?;
         page.click(&by("lang-zh")).await?;
@@ -213,8 +162,8 @@ async fn invalid_or_malicious_file_is_rejected() -> Result<()> {
 
 #[tokio::test]
 async fn cluster_pauses_while_lab_is_open() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("&welcome=1").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&welcome=1").await?;
         let leader = page.leader().await?;
         page.put("apple", "red").await?;
         page.click(&by("own-raft-open")).await?;
@@ -236,7 +185,7 @@ async fn cluster_pauses_while_lab_is_open() -> Result<()> {
 
 #[tokio::test]
 async fn every_failure_kind_has_card_with_source_line() -> Result<()> {
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         let dir = tempfile::tempdir()?;
         copy_dir(&root().join("tests/lab"), dir.path())?;
         for file in ["config.go", "persister.go", "raft.go"] {
@@ -244,7 +193,7 @@ async fn every_failure_kind_has_card_with_source_line() -> Result<()> {
             std::fs::copy(from, dir.path().join("failures").join(file))?;
         }
         let program = run_kit(dir.path(), "./failures").await?;
-        let page = bench.page("&own_raft=1").await?;
+        let page = fixture.page("&own_raft=1").await?;
         choose_file(&page, &program).await?;
         let read_cards = "return [...document.querySelectorAll('[data-testid=own-bug]')]
             .map((bug) => bug.innerText.replaceAll('\\n', ' '));";
@@ -258,20 +207,20 @@ async fn every_failure_kind_has_card_with_source_line() -> Result<()> {
             let is_match = |card: &String| card.starts_with(title) && card.contains(line);
             ensure!(cards.iter().any(is_match), "{title}, {line}: {cards:#?}");
         }
-        audit_page(&page, bench.kind, "all failure cards").await
+        audit_page(&page, fixture.kind, "all failure cards").await
     })
     .await
 }
 
 #[tokio::test]
 async fn bug_is_located_and_reported_fixed_after_rebuild() -> Result<()> {
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         let dir = tempfile::tempdir()?;
         let (bad, good) = (
             build_lab(dir.path(), Some(DOUBLE_VOTE_BUG)).await?,
             build_lab(dir.path(), None).await?,
         );
-        let page = bench.page("&welcome=1").await?;
+        let page = fixture.page("&welcome=1").await?;
         page.leader().await?;
         page.click(&by("own-raft-open")).await?;
         choose_file(&page, &bad).await?;
@@ -281,7 +230,7 @@ async fn bug_is_located_and_reported_fixed_after_rebuild() -> Result<()> {
         // The stage shows the run at the second vote and marks the voter.
         page.find(&by("store").with("mark", "is-broken")).await?;
         wait_for_text(&page, "own-output", "=== RUN").await?;
-        audit_page(&page, bench.kind, "a run").await?;
+        audit_page(&page, fixture.kind, "a run").await?;
         page.click(&by("own-moment")).await?;
         wait_for_text(&page, "own-output", "0.").await?;
         wait_for_text(&page, "own-fields", "votedFor").await?;
@@ -291,7 +240,7 @@ async fn bug_is_located_and_reported_fixed_after_rebuild() -> Result<()> {
             .await?;
         page.click(&by("own-back")).await?;
         wait_for_text(&page, "own-title", "found").await?;
-        audit_page(&page, bench.kind, "the tests").await?;
+        audit_page(&page, fixture.kind, "the tests").await?;
         // The new build arrives while a run of the old one is on the stage.
         page.click(&by("own-watch")).await?;
         page.find(&by("store").with("mark", "is-broken")).await?;
@@ -344,7 +293,7 @@ async fn cli_does_not_pass_tests_that_never_passed() -> Result<()> {
 
 #[tokio::test]
 async fn page_does_not_pass_an_inconclusive_test() -> Result<()> {
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         let dir = tempfile::tempdir()?;
         let signature = "func TestReElection3A(t *testing.T) {";
         let skipped = format!("{signature} t.Skip()");
@@ -353,13 +302,13 @@ async fn page_does_not_pass_an_inconclusive_test() -> Result<()> {
             "mutex/test_test.go",
             Some((signature, &skipped)),
         );
-        let page = bench.page("&own_raft=1").await?;
+        let page = fixture.page("&own_raft=1").await?;
         choose_file(&page, &program.await?).await?;
         let row = by("own-test").with("verdict", "inconclusive");
         page.find_within(&row, SEARCH_TIMEOUT).await?;
         stop_search(&page).await?;
         wait_for_text(&page, "own-title", "inconclusive").await?;
-        audit_page(&page, bench.kind, "an inconclusive test").await
+        audit_page(&page, fixture.kind, "an inconclusive test").await
     })
     .await
 }

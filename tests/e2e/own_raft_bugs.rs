@@ -5,10 +5,8 @@ use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
 use serde::Deserialize;
-use tests::harness::{root, run_parallel};
+use tests::harness::{build_patched_lab, root, run_parallel};
 use tokio::process::Command;
-
-use crate::own_raft::build_patched_lab;
 
 /// A mistake in a file of our lab.
 struct Mistake {

@@ -7,11 +7,9 @@ use anyhow::{Context, Result, ensure};
 use lab::{FromRunner, Schedule, ToRunner};
 use serde::Deserialize;
 use serde_json::{Value, json};
-use tests::harness::{Hosting, Options, Page, run_parallel, until};
+use tests::harness::{Hosting, Options, Page, build_lab, run_parallel, until};
 use tokio::process::Command;
 use types::codec;
-
-use crate::own_raft::build_lab;
 
 /// Fifty schedules take a minute on a busy machine.
 const LONG_TIMEOUT: Duration = Duration::from_secs(240);
@@ -84,7 +82,7 @@ async fn fifty_runs_match_between_browser_and_node() -> Result<()> {
 }
 
 async fn compare_browser_with_node(count: usize) -> Result<()> {
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         let dir = tempfile::tempdir()?;
         let program = build_lab(dir.path(), None).await?;
         let runs = run_in_node(&program, count).await?;
@@ -93,8 +91,8 @@ async fn compare_browser_with_node(count: usize) -> Result<()> {
             pages: [(PROGRAM_PATH.to_owned(), std::fs::read(&program)?)].into(),
             ..Hosting::default()
         };
-        let server = bench.serve(hosting).await?;
-        let session = bench.browser(&Options::default()).await?;
+        let server = fixture.serve(hosting).await?;
+        let session = fixture.browser(&Options::default()).await?;
         let page = Page::new(session, &server.url("/offline.js"));
         page.session.driver.goto(page.url.as_str()).await?;
         let encode_request = |run: &RunSummary| {

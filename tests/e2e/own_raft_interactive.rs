@@ -7,7 +7,7 @@ use std::process::Stdio;
 use anyhow::{Context, Result, bail, ensure};
 use lab_protocol::{FromLab, StageRequest, ToLab};
 use protocol::{FromConductor, Goal, OtherRun, ReplayJob, ReplayResult, ToConductor};
-use tests::harness::{Dot, Page, TIMEOUT, by, run_parallel, until};
+use tests::harness::{Dot, Page, TIMEOUT, build_lab, by, choose_file, run_parallel, until};
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
     process::{Child, ChildStdin, ChildStdout, Command},
@@ -23,7 +23,7 @@ use types::{
 };
 
 use crate::{
-    own_raft::{build_lab, choose_file, stop_search, wait_for_text},
+    own_raft::{stop_search, wait_for_text},
     rows::press,
     screens::audit_page,
 };
@@ -295,10 +295,10 @@ async fn hold_and_release(page: &Page) -> Result<()> {
 
 #[tokio::test]
 async fn servers_without_test_can_be_crashed_on_stage() -> Result<()> {
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         let dir = tempfile::tempdir()?;
         let program = build_lab(dir.path(), None).await?;
-        let page = bench.page("&own_raft=1").await?;
+        let page = fixture.page("&own_raft=1").await?;
         choose_file(&page, &program).await?;
         stop_search(&page).await?;
         page.click(&by("own-servers")).await?;
@@ -315,7 +315,7 @@ async fn servers_without_test_can_be_crashed_on_stage() -> Result<()> {
         page.click(&by("do-crash")).await?;
         page.find(&by("store").with("store", "1").with("life", "crashed"))
             .await?;
-        audit_page(&page, bench.kind, "live servers").await?;
+        audit_page(&page, fixture.kind, "live servers").await?;
         page.click(&by("own-back")).await?;
         page.find(&by("own-title")).await?;
         Ok(())

@@ -28,7 +28,7 @@ const HASH_WORKER_RESPONSE: &str = "
 
 #[tokio::test]
 async fn trace_frames_match_native_frames() -> Result<()> {
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         let run = SavedRun::read(&std::fs::read(root().join("www/own-raft.lesson.run"))?)?;
         let run = OtherRun::Trace {
             lines: run.result.lines,
@@ -53,7 +53,7 @@ async fn trace_frames_match_native_frames() -> Result<()> {
             FromLab::View(Box::default()),
         ]);
         let fnv_step = |hash: u32, byte: &u8| (hash ^ u32::from(*byte)).wrapping_mul(16_777_619);
-        let page = bench.page("&own_raft=1").await?;
+        let page = fixture.page("&own_raft=1").await?;
         let hash: u32 = page.task(HASH_WORKER_RESPONSE, &[json!(request)]).await?;
         ensure!(hash == native.iter().fold(2_166_136_261, fnv_step));
         Ok(())
@@ -63,8 +63,8 @@ async fn trace_frames_match_native_frames() -> Result<()> {
 
 #[tokio::test]
 async fn lesson_leads_from_vote_to_buggy_line() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("&own_raft=lesson").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&own_raft=lesson").await?;
         page.find(&by("store").with("mark", "is-broken")).await?;
         // The stage shows the request and the voter's state changes.
         let evidence = "return document.querySelector('#own-evidence').textContent";
@@ -91,7 +91,7 @@ async fn lesson_leads_from_vote_to_buggy_line() -> Result<()> {
             let _: serde_json::Value = page.task(CLICK_LINE, &[line.into()]).await?;
             page.find(&by("own-guess").with("guess", guess)).await?;
         }
-        audit_page(&page, bench.kind, "the lesson").await?;
+        audit_page(&page, fixture.kind, "the lesson").await?;
         page.click(&by("own-lesson-done")).await?;
         page.find(&by("own-kit")).await.map(drop)
     })

@@ -3,11 +3,11 @@
 use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
-use tests::harness::{Fixture, Page, by, root, run_parallel};
+use tests::harness::{Fixture, Page, by, choose_file, root, run_parallel};
 use tokio::process::Command;
 
 use crate::{
-    own_raft::{choose_file, stop_search, wait_for_text},
+    own_raft::{stop_search, wait_for_text},
     screens::audit_page,
 };
 
@@ -18,11 +18,11 @@ const SCHEDULES: &str = "4";
 /// Both parts share one build.
 #[tokio::test]
 async fn tinykv_stores_use_memory_files_and_accept_commands() -> Result<()> {
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         let dir = tempfile::tempdir()?;
         let program = dir.path().join("store.wasm");
         build_and_search(&program).await?;
-        check_manual_commands(&bench, &program).await
+        check_manual_commands(&fixture, &program).await
     })
     .await
 }
@@ -48,8 +48,8 @@ async fn build_and_search(program: &Path) -> Result<()> {
 }
 
 /// A put reaches the disk of a store, and a get finds it after the store has crashed.
-async fn check_manual_commands(bench: &Fixture, program: &Path) -> Result<()> {
-    let page = bench.page("&own_raft=1").await?;
+async fn check_manual_commands(fixture: &Fixture, program: &Path) -> Result<()> {
+    let page = fixture.page("&own_raft=1").await?;
     choose_file(&page, program).await?;
     stop_search(&page).await?;
     page.click(&by("own-servers")).await?;
@@ -67,7 +67,7 @@ async fn check_manual_commands(bench: &Fixture, program: &Path) -> Result<()> {
     page.click(&by("own-get")).await?;
     wait_for_text(&page, "own-answer", "green").await?;
     change_peers_and_split(&page).await?;
-    audit_page(&page, bench.kind, "live stores").await
+    audit_page(&page, fixture.kind, "live stores").await
 }
 
 /// Store 4 leaves the region and joins it again, and the region splits between two keys.

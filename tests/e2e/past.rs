@@ -141,8 +141,10 @@ async fn replay_matches_hundred_live_moments() -> Result<()> {
 
 /// Compares `count` moments in each of the five phases of a run.
 async fn compare_replay_with_live(count: usize) -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.live_page("&stores=3&replicas=3&scheduler=on").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture
+            .live_page("&stores=3&replicas=3&scheduler=on")
+            .await?;
         let leader = page.leader().await?.id;
         let stores = page.frame().await?.stores;
         let mut others: Vec<_> = stores.iter().map(|store| store.id).collect();
@@ -217,8 +219,8 @@ async fn revisit_moments(page: &Page, phases: &[(LogIndex, Vec<ViewState>)]) -> 
 
 #[tokio::test]
 async fn timeline_click_shows_former_leader() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("&stores=5").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&stores=5").await?;
         let first = page.leader().await?;
         let elected_at = page.frame().await?.now;
         page.frame_with("the first leader has led for 2 s", |frame| {
@@ -269,8 +271,8 @@ async fn timeline_click_shows_former_leader() -> Result<()> {
 
 #[tokio::test]
 async fn why_explains_leadership_and_shows_each_reason() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("&stores=5&replicas=5").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&stores=5&replicas=5").await?;
         let first = page.leader().await?.id;
         page.crash(first).await?;
         page.wait_for_state(first, &ProcessStatus::Crashed).await?;
@@ -303,8 +305,8 @@ async fn why_explains_leadership_and_shows_each_reason() -> Result<()> {
 
 #[tokio::test]
 async fn opening_recording_preserves_own_cluster() -> Result<()> {
-    run_parallel(|bench| async move {
-        let teacher = bench.page("&stores=5&replicas=5").await?;
+    run_parallel(|fixture| async move {
+        let teacher = fixture.page("&stores=5&replicas=5").await?;
         let first = teacher.leader().await?.id;
         teacher.crash(first).await?;
         teacher
@@ -314,7 +316,7 @@ async fn opening_recording_preserves_own_cluster() -> Result<()> {
         teacher.pause().await?;
         let end = teacher.hashes().await?;
         let recording = teacher.recording().await?;
-        let student = bench.page("&stores=3").await?;
+        let student = fixture.page("&stores=3").await?;
         student.leader().await?;
         let choose_file = "const field = document.querySelector('[data-testid=own-log-file]');
             const files = new DataTransfer();
@@ -362,8 +364,8 @@ async fn opening_recording_preserves_own_cluster() -> Result<()> {
 
 #[tokio::test]
 async fn share_link_opens_same_moment() -> Result<()> {
-    run_parallel(|bench| async move {
-        let teacher = bench.page("&stores=5&replicas=5").await?;
+    run_parallel(|fixture| async move {
+        let teacher = fixture.page("&stores=5&replicas=5").await?;
         let first = teacher.leader().await?.id;
         teacher.crash(first).await?;
         teacher
@@ -383,7 +385,7 @@ async fn share_link_opens_same_moment() -> Result<()> {
         let html: String = teacher.script(html, &[]).await?;
         ensure!(html.contains(&format!("link=\"{link}\"")), "{html}");
         let (_, run) = link.split_once('#').context("the link has no fragment")?;
-        let student = bench.page(&format!("&stores=3#{run}")).await?;
+        let student = fixture.page(&format!("&stores=3#{run}")).await?;
         student
             .wait_for_data(&by("past"), "moving", "false")
             .await?;
@@ -413,8 +415,8 @@ async fn share_link_opens_same_moment() -> Result<()> {
 
 #[tokio::test]
 async fn scene_opens_at_key_moment_and_continues() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("&stores=3&scene=figure-8").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&stores=3&scene=figure-8").await?;
         page.find(&by("scene")).await?;
         for (store, role) in [("1", "leader"), ("2", "follower")] {
             let store = by("store").with("store", store);
@@ -433,8 +435,8 @@ async fn scene_opens_at_key_moment_and_continues() -> Result<()> {
 
 #[tokio::test]
 async fn run_until_event_kind_works_in_both_directions() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("&stores=3").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&stores=3").await?;
         let first = page.leader().await?;
         page.pause().await?;
         page.crash(first.id).await?;
@@ -462,8 +464,8 @@ async fn run_until_event_kind_works_in_both_directions() -> Result<()> {
 
 #[tokio::test]
 async fn run_pauses_at_message_and_rewinds_to_vote() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("&stores=3&replicas=3").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&stores=3&replicas=3").await?;
         let first = page.leader().await?.id;
         page.pause().await?;
         page.crash(first).await?;

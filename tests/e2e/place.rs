@@ -26,8 +26,8 @@ async fn wait_for_stores(page: &Page, expected: &[Value]) -> Result<()> {
 
 #[tokio::test]
 async fn paused_joint_phase_survives_reloads() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.live_page("&replicas=3").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.live_page("&replicas=3").await?;
         page.put("kept", "1").await?;
         press(&page, "j1245\u{e007}").await?;
         page.find(&by("joint")).await?;
@@ -50,15 +50,15 @@ async fn paused_joint_phase_survives_reloads() -> Result<()> {
 
 #[tokio::test]
 async fn lesson_step_and_scene_moment_survive_a_reload() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("&lesson=three-of-five").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&lesson=three-of-five").await?;
         wait_for_lesson_step(&page, 0).await?;
         page.click(&by("lesson-do")).await?;
         wait_for_lesson_step(&page, 1).await?;
         reload(&page).await?;
         wait_for_lesson_step(&page, 1).await?;
 
-        let page = Page::new(page.session.clone(), &bench.page_url("&disks=simulated"));
+        let page = Page::new(page.session.clone(), &fixture.page_url("&disks=simulated"));
         page.open().await?;
         page.click(&by("cluster-menu")).await?;
         page.click(&by("scene-figure-8")).await?;
@@ -75,10 +75,10 @@ async fn lesson_step_and_scene_moment_survive_a_reload() -> Result<()> {
 
 #[tokio::test]
 async fn exercise_survives_a_reload_in_its_own_tab_only() -> Result<()> {
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         let url = "/?cluster=exercise&disks=simulated&hooks=1&scenario=examples/week5.toml";
-        let session = bench.browser(&Options::default()).await?;
-        let page = Page::new(session, &bench.server.url(url));
+        let session = fixture.browser(&Options::default()).await?;
+        let page = Page::new(session, &fixture.server.url(url));
         let wait_for_start = || {
             page.frame_with("the exercise starts", |frame| {
                 (frame.pace.running && frame.cut.is_empty()).then_some(())

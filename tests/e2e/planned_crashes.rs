@@ -16,9 +16,9 @@ async fn hard_state(env: TestEnv<'_>, store: StoreId) -> Result<[Option<String>;
 
 #[tokio::test]
 async fn crash_before_vote_persists_no_vote() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.live_page("&stores=5&replicas=5").await?;
-        let env = (&*bench, &page);
+    run_parallel(|fixture| async move {
+        let page = fixture.live_page("&stores=5&replicas=5").await?;
+        let env = (&*fixture, &page);
         page.put("key", "1").await?;
         page.wait_for_convergence().await?;
         let (leader, voter) = (page.leader().await?, find_follower(&page).await?);

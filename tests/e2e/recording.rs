@@ -77,11 +77,9 @@ async fn download(page: &Page, entry: &str, dir: &Path, save_path: &Path) -> Res
     Ok(bytes)
 }
 
-/// Checks a file with `crates/dev/cli`, if `cargo xtask` runs this suite.
+/// Checks a file with `crates/dev/cli`.
 fn check_with_cli(subcommand: &str, file: &Path) -> Result<()> {
-    let Some(tools) = std::env::var_os("E2E_TOOLS") else {
-        return Ok(());
-    };
+    let tools = std::env::var_os("E2E_TOOLS").context("E2E_TOOLS is not set")?;
     let output = std::process::Command::new(tools)
         .arg(subcommand)
         .arg(file)
@@ -138,14 +136,14 @@ async fn run_fault_sequence(page: &Page) -> Result<()> {
 
 #[tokio::test]
 async fn recording_replays_natively_to_same_hashes() -> Result<()> {
-    run_exclusive(|bench| async move {
+    run_exclusive(|fixture| async move {
         let dir = tempfile::tempdir()?;
         let downloads = Some(dir.path().to_owned());
         let options = Options {
             downloads,
             ..Options::default()
         };
-        let page = Page::new(bench.browser(&options).await?, &bench.page_url(""));
+        let page = Page::new(fixture.browser(&options).await?, &fixture.page_url(""));
         page.open().await?;
         run_fault_sequence(&page).await?;
         page.pause().await?;
@@ -153,7 +151,7 @@ async fn recording_replays_natively_to_same_hashes() -> Result<()> {
         page.run(Run::Step).await?;
         let shown = page.hashes().await?;
 
-        let path = target("e2e")?.join(format!("{}.recording", bench.file_stem()));
+        let path = target("e2e")?.join(format!("{}.recording", fixture.file_stem()));
         let bytes = download(&page, "menu-recording", dir.path(), &path).await?;
         ensure!(
             page.hashes().await? == shown,
@@ -174,7 +172,7 @@ async fn recording_replays_natively_to_same_hashes() -> Result<()> {
         ensure!(end.stores.len() == 5, "not all stores are up: {end:?}");
         check_with_cli("replay", &path)?;
 
-        let path = target("e2e")?.join(format!("{}.disks", bench.file_stem()));
+        let path = target("e2e")?.join(format!("{}.disks", fixture.file_stem()));
         let bytes = download(&page, "menu-disks", dir.path(), &path).await?;
         let disks = types::export::decode(&bytes)?;
         let report = audit::check(&disks);
@@ -229,13 +227,13 @@ async fn more_seeds_match_between_workers_and_native() -> Result<()> {
 }
 
 async fn compare_live_with_native(seeds: Range<u64>) -> Result<()> {
-    run_exclusive(|bench| async move {
+    run_exclusive(|fixture| async move {
         let network_faults = [
             ("loss_permille", 60),
             ("duplicate_permille", 60),
             ("reorder_permille", 90),
         ];
-        let session = bench.browser(&Options::default()).await?;
+        let session = fixture.browser(&Options::default()).await?;
         for seed in seeds {
             let mut settings = Settings {
                 seed,
@@ -248,8 +246,8 @@ async fn compare_live_with_native(seeds: Range<u64>) -> Result<()> {
             }
             let mut live = None;
             for attempt in 0..MAX_ATTEMPTS {
-                let cluster = bench.cluster(&format!("x{seed}-{attempt}"));
-                let url = bench
+                let cluster = fixture.cluster(&format!("x{seed}-{attempt}"));
+                let url = fixture
                     .server
                     .url(&format!("/?hooks=1&cluster={cluster}{ONE_REGION}{query}"));
                 live = run_live(&Page::new(session.clone(), &url)).await?;
@@ -280,8 +278,8 @@ async fn compare_live_with_native(seeds: Range<u64>) -> Result<()> {
 
 #[tokio::test]
 async fn recording_exports_while_cluster_runs() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.live_page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.live_page("").await?;
         page.leader().await?;
         page.put("one", "1").await?;
         let recording = Recording::decode(&page.recording().await?)?;
@@ -298,13 +296,16 @@ async fn recording_exports_while_cluster_runs() -> Result<()> {
 
 #[tokio::test]
 async fn cluster_and_timeline_export_in_both_image_formats() -> Result<()> {
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         let dir = tempfile::tempdir()?;
         let options = Options {
             downloads: Some(dir.path().to_owned()),
             ..Options::default()
         };
-        let page = Page::new(bench.browser(&options).await?, &bench.page_url(SIMULATED));
+        let page = Page::new(
+            fixture.browser(&options).await?,
+            &fixture.page_url(SIMULATED),
+        );
         page.open().await?;
         page.leader().await?;
         for part in ["stage", "dock"] {
@@ -313,7 +314,7 @@ async fn cluster_and_timeline_export_in_both_image_formats() -> Result<()> {
                 page.click(&by(&format!("picture-{part}-{format}"))).await?;
                 let file = wait_for_download(dir.path()).await?;
                 let bytes = std::fs::read(&file)?;
-                let path = format!("{}-{part}.{format}", bench.file_stem());
+                let path = format!("{}-{part}.{format}", fixture.file_stem());
                 std::fs::write(target("e2e")?.join(path), &bytes)?;
                 std::fs::remove_file(file)?;
                 let is_image = match format {

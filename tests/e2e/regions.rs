@@ -45,15 +45,15 @@ async fn wait_for_ruler(page: &Page, count: usize) -> Result<()> {
 
 #[tokio::test]
 async fn split_is_persisted_on_another_store() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.live_page(MULTI_REGION).await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.live_page(MULTI_REGION).await?;
         wait_for_leader(&page).await?;
         page.put("apple", "1").await?;
         page.put("pear", "2").await?;
         let first = page.frame().await?.region.id;
         let second = split_region(&page, SPLIT_KEY).await?;
         let store = find_follower(&page).await?;
-        let env = (&*bench, &page);
+        let env = (&*fixture, &page);
         wait_for_region(env, store, first, ("", SPLIT_KEY)).await?;
         wait_for_region(env, store, second, (SPLIT_KEY, "")).await?;
         wait_for_key(env, store, "apple").await?;
@@ -75,8 +75,8 @@ async fn split_is_persisted_on_another_store() -> Result<()> {
 
 #[tokio::test]
 async fn added_peer_receives_region_data() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.live_page(MULTI_REGION).await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.live_page(MULTI_REGION).await?;
         wait_for_leader(&page).await?;
         page.put("apple", "1").await?;
         let spare = page.frame_with("a store has no peer", |frame| {
@@ -92,7 +92,7 @@ async fn added_peer_receives_region_data() -> Result<()> {
         page.wait_for_data(&store_selector(store), "role", "none")
             .await?;
         click_store_menu(&page, store, "menu-add-peer").await?;
-        wait_for_key((&bench, &page), store, "apple").await?;
+        wait_for_key((&fixture, &page), store, "apple").await?;
         page.wait_for_data(&store_selector(store), "role", "follower")
             .await?;
         page.frame_with("the region has four peers", |frame| {
@@ -105,8 +105,8 @@ async fn added_peer_receives_region_data() -> Result<()> {
 
 #[tokio::test]
 async fn menu_transfers_leadership() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page(MULTI_REGION).await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page(MULTI_REGION).await?;
         wait_for_leader(&page).await?;
         let store = find_follower(&page).await?;
         click_store_menu(&page, store, "menu-lead").await?;
@@ -122,8 +122,8 @@ async fn menu_transfers_leadership() -> Result<()> {
 
 #[tokio::test]
 async fn compaction_truncates_log_on_another_store() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page(MULTI_REGION).await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page(MULTI_REGION).await?;
         wait_for_leader(&page).await?;
         for key in ["apple", "pear", "plum"] {
             page.put(key, "1").await?;
@@ -135,7 +135,7 @@ async fn compaction_truncates_log_on_another_store() -> Result<()> {
         page.click(&by("region-menu")).await?;
         page.click(&by("menu-compact")).await?;
         let what = format!("a log truncated at {commit} or later");
-        wait_for_row((&bench, &page), store, &what, |row| {
+        wait_for_row((&fixture, &page), store, &what, |row| {
             let index = field(row, "truncated_state.index").and_then(|text| text.parse().ok());
             row.table == "raft_apply_state" && index.is_some_and(|index: u64| index >= commit)
         })
@@ -166,8 +166,8 @@ async fn compaction_truncates_log_on_another_store() -> Result<()> {
 
 #[tokio::test]
 async fn second_region_accepts_writes_after_leader_crash() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page(MULTI_REGION).await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page(MULTI_REGION).await?;
         wait_for_leader(&page).await?;
         let second = split_region(&page, SPLIT_KEY).await?;
         show_region(&page, second).await?;
@@ -180,7 +180,7 @@ async fn second_region_accepts_writes_after_leader_crash() -> Result<()> {
         .await?;
         page.put("zebra", "3").await?;
         let store = wait_for_leader(&page).await?;
-        wait_for_key((&bench, &page), store, "zebra").await?;
+        wait_for_key((&fixture, &page), store, "zebra").await?;
         ensure!(page.get("zebra").await?.as_deref() == Some("3"));
         Ok(())
     })
@@ -189,8 +189,8 @@ async fn second_region_accepts_writes_after_leader_crash() -> Result<()> {
 
 #[tokio::test]
 async fn rejected_request_shows_reason() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page(MULTI_REGION).await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page(MULTI_REGION).await?;
         wait_for_leader(&page).await?;
         page.click(&by("region-menu")).await?;
         page.click(&by("menu-cancel")).await?;
@@ -205,8 +205,8 @@ async fn rejected_request_shows_reason() -> Result<()> {
 
 #[tokio::test]
 async fn menu_explains_disabled_split_when_scheduler_is_down() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.live_page(MULTI_REGION).await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.live_page(MULTI_REGION).await?;
         wait_for_leader(&page).await?;
         page.wait_for_data(&by("scheduler"), "life", "up").await?;
         page.click(&by("do-scheduler-power")).await?;
@@ -222,7 +222,7 @@ async fn menu_explains_disabled_split_when_scheduler_is_down() -> Result<()> {
         page.wait_for_data(&by("scheduler"), "life", "up").await?;
         // The store has its own disk.
         let second = split_region(&page, SPLIT_KEY).await?;
-        let env = (&*bench, &page);
+        let env = (&*fixture, &page);
         wait_for_row(env, StoreId::SCHEDULER, "the new region", |row| {
             row.table == "scheduler"
                 && field(row, "region_id") == Some(&second.get().to_string())

@@ -151,19 +151,21 @@ async fn check_all_commands(page: &Page, is_live: bool) -> Result<()> {
 
 #[tokio::test]
 async fn commands_work_in_simulated_cluster() -> Result<()> {
-    run_parallel(|bench| async move { check_all_commands(&bench.page("").await?, false).await })
+    run_parallel(|fixture| async move { check_all_commands(&fixture.page("").await?, false).await })
         .await
 }
 
 #[tokio::test]
 async fn commands_work_in_live_cluster() -> Result<()> {
-    run_parallel(|bench| async move { check_all_commands(&bench.live_page("").await?, true).await })
-        .await
+    run_parallel(
+        |fixture| async move { check_all_commands(&fixture.live_page("").await?, true).await },
+    )
+    .await
 }
 
 #[tokio::test]
 async fn commands_work_in_embed_with_allow_list() -> Result<()> {
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         let all = [
             ordered_commands(StoreId::new(1)),
             vec![CHANGE_VOTERS.command()],
@@ -173,15 +175,15 @@ async fn commands_work_in_embed_with_allow_list() -> Result<()> {
         let needed = PERMISSIONS.into_iter().filter(|(_, perm)| is_needed(*perm));
         let names: Vec<&str> = needed.map(|(name, _)| name).collect();
         let query = format!("&embed=1&allow={}", names.join("+"));
-        check_all_commands(&bench.page(&query).await?, false).await
+        check_all_commands(&fixture.page(&query).await?, false).await
     })
     .await
 }
 
 #[tokio::test]
 async fn commands_work_by_touch_on_phone() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = &bench.page("").await?;
+    run_parallel(|fixture| async move {
+        let page = &fixture.page("").await?;
         let store = find_follower(page).await?;
         page.pause().await?;
         resize(page, (390, 844)).await?;

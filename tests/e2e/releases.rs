@@ -42,12 +42,12 @@ struct TestSite {
 
 impl TestSite {
     /// `site` is `both`, or `newest` to omit the current engine.
-    async fn new(bench: &Fixture, site: &str, hosting: Hosting) -> Result<Self> {
+    async fn new(fixture: &Fixture, site: &str, hosting: Hosting) -> Result<Self> {
         let sites = std::env::var_os("E2E_RELEASES").map(PathBuf::from);
         let sites =
             sites.context("run `cargo xtask test --all --only e2e-chromium -- releases`")?;
         let server = Server::start(&sites.join(site), hosting).await?;
-        let session = bench.browser(&Options::default()).await?;
+        let session = fixture.browser(&Options::default()).await?;
         let page = Page::new(session, &server.url(SUB_PATH));
         Ok(Self { server, page })
     }
@@ -143,7 +143,7 @@ fn hosting_with_files<const N: usize>(files: [(&str, Vec<u8>); N]) -> Hosting {
 #[tokio::test]
 #[ignore = "requires a second engine build"]
 async fn golden_hash_is_specific_to_engine() -> Result<()> {
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         let (seed, hash) = Golden::parse(golden::FILE)
             .context("invalid golden file")?
             .runs[0];
@@ -152,7 +152,7 @@ async fn golden_hash_is_specific_to_engine() -> Result<()> {
         run.run_until(end);
         let relabeled = with_engine_version(run.recording(), NEW)?.encode();
         let files = [("golden", run.recording().to_vec()), ("claimed", relabeled)];
-        let site = TestSite::new(&bench, "both", hosting_with_files(files)).await?;
+        let site = TestSite::new(&fixture, "both", hosting_with_files(files)).await?;
 
         site.open(&format!("?recording=golden{SIMULATED}"), OLD)
             .await?;
@@ -173,8 +173,8 @@ async fn golden_hash_is_specific_to_engine() -> Result<()> {
 #[tokio::test]
 #[ignore = "requires a second engine build"]
 async fn link_opens_in_original_engine() -> Result<()> {
-    run_parallel(|bench| async move {
-        let site = TestSite::new(&bench, "both", Hosting::default()).await?;
+    run_parallel(|fixture| async move {
+        let site = TestSite::new(&fixture, "both", Hosting::default()).await?;
         let page = &site.page;
         let (link, hash) = site.share(&format!("e{OLD}/"), OLD).await?;
         let (dir, run) = link.split_once('#').context("the link has no fragment")?;
@@ -196,8 +196,8 @@ async fn link_opens_in_original_engine() -> Result<()> {
 #[tokio::test]
 #[ignore = "requires a second engine build"]
 async fn dropped_recording_opens_in_original_engine() -> Result<()> {
-    run_parallel(|bench| async move {
-        let site = TestSite::new(&bench, "both", Hosting::default()).await?;
+    run_parallel(|fixture| async move {
+        let site = TestSite::new(&fixture, "both", Hosting::default()).await?;
         site.open(&format!("?{SIMULATED}"), NEW).await?;
         let file = [json!("run.raftrec"), json!(RECORDING)];
         site.page.task::<Value>(DROP_FILE, &file).await?;
@@ -211,8 +211,8 @@ async fn dropped_recording_opens_in_original_engine() -> Result<()> {
 #[tokio::test]
 #[ignore = "requires a second engine build"]
 async fn cross_origin_embeds_resume_older_engine_runs() -> Result<()> {
-    run_parallel(|bench| async move {
-        let site = TestSite::new(&bench, "both", Hosting::default()).await?;
+    run_parallel(|fixture| async move {
+        let site = TestSite::new(&fixture, "both", Hosting::default()).await?;
         let (page, script) = (&site.page, site.url("embed.js"));
         let link = site.url(&fragment(&Recording::decode(RECORDING)?.encode_link()));
         let embeds = [
@@ -226,7 +226,7 @@ async fn cross_origin_embeds_resume_older_engine_runs() -> Result<()> {
                  <raft-playground {attribute}></raft-playground>"
             );
             let files = [("unit", html.into()), ("run.raftrec", RECORDING.into())];
-            let course = bench.serve(hosting_with_files(files)).await?;
+            let course = fixture.serve(hosting_with_files(files)).await?;
             let driver = &page.session.driver;
             driver.goto(course.url(&format!("{SUB_PATH}unit"))).await?;
             let get_state = "return await document.querySelector('raft-playground').ask('state');";
@@ -249,8 +249,8 @@ async fn cross_origin_embeds_resume_older_engine_runs() -> Result<()> {
 #[tokio::test]
 #[ignore = "requires a second engine build"]
 async fn removed_engine_is_reported() -> Result<()> {
-    run_parallel(|bench| async move {
-        let site = TestSite::new(&bench, "newest", Hosting::default()).await?;
+    run_parallel(|fixture| async move {
+        let site = TestSite::new(&fixture, "newest", Hosting::default()).await?;
         let page = &site.page;
         let run = fragment(&Recording::decode(RECORDING)?.encode_link());
         site.open(&format!("?{SIMULATED}{run}"), NEW).await?;
@@ -261,20 +261,20 @@ async fn removed_engine_is_reported() -> Result<()> {
         let title: String =
             until("the title is shown", TIMEOUT, || page.script(title, &[])).await?;
         ensure!(title.contains(&format!("needs engine {OLD}")), "{title}");
-        screens::audit_page(page, bench.kind, "a removed engine").await
+        screens::audit_page(page, fixture.kind, "a removed engine").await
     })
     .await
 }
 
 #[tokio::test]
 async fn single_engine_page_reports_required_engine() -> Result<()> {
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         let run = fragment(&with_engine_version(RECORDING, 300)?.encode_link());
-        let page = bench.page(&run).await?;
+        let page = fixture.page(&run).await?;
         assert_engine_line(&page, "missing", 300).await?;
         page.session.driver.goto("about:blank").await?;
 
-        let page = Page::new(page.session, &bench.page_url(SIMULATED));
+        let page = Page::new(page.session, &fixture.page_url(SIMULATED));
         page.open().await?;
         let file = [
             json!("run"),
@@ -314,8 +314,8 @@ async fn delete_other_clusters(site: &TestSite) -> Result<()> {
 #[tokio::test]
 #[ignore = "requires a second engine build"]
 async fn each_engine_keeps_its_own_clusters() -> Result<()> {
-    run_parallel(|bench| async move {
-        let site = TestSite::new(&bench, "both", Hosting::default()).await?;
+    run_parallel(|fixture| async move {
+        let site = TestSite::new(&fixture, "both", Hosting::default()).await?;
         let page = &site.page;
         let query = format!("?hooks=1&cluster=week&stores=3{ONE_REGION}");
         let read_key = async |path: &str, engine| {
@@ -331,7 +331,7 @@ async fn each_engine_keeps_its_own_clusters() -> Result<()> {
         ensure!(read_key("", OLD).await?.as_deref() == Some("old"));
         assert_engine_line(page, "older", OLD).await?;
         page.pause().await?;
-        screens::audit_page(page, bench.kind, "the engine notice").await?;
+        screens::audit_page(page, fixture.kind, "the engine notice").await?;
 
         ensure!(
             read_key(&new, NEW).await?.is_none(),
@@ -349,7 +349,7 @@ async fn each_engine_keeps_its_own_clusters() -> Result<()> {
         let saved = [(new, "default"), (old, "week")];
         let saved = saved.map(|(dir, name)| site.url(&format!("{dir}?cluster={name}")));
         ensure!(links == saved, "{links:?}");
-        screens::audit_page(page, bench.kind, "the list of versions").await?;
+        screens::audit_page(page, fixture.kind, "the list of versions").await?;
         ensure!(read_key("", OLD).await?.as_deref() == Some("old"));
         Ok(())
     })
@@ -359,12 +359,12 @@ async fn each_engine_keeps_its_own_clusters() -> Result<()> {
 #[tokio::test]
 #[ignore = "requires a second engine build"]
 async fn each_engine_opens_offline_from_own_cache() -> Result<()> {
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         let hosting = Hosting {
             no_cache: true,
             ..Hosting::default()
         };
-        let site = TestSite::new(&bench, "both", hosting).await?;
+        let site = TestSite::new(&fixture, "both", hosting).await?;
         let page = &site.page;
         // `boot.js` would do this after a delay.
         let cache_now = "await import(new URL('offline.start.js', location.href));";

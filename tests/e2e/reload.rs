@@ -28,8 +28,8 @@ async fn reopen_tab(page: &Page) -> Result<()> {
 
 #[tokio::test]
 async fn reopened_tab_restores_cluster() -> Result<()> {
-    run_exclusive(|bench| async move {
-        let page = bench.live_page("&latency_ms_max=30").await?;
+    run_exclusive(|fixture| async move {
+        let page = fixture.live_page("&latency_ms_max=30").await?;
         let leader = page.leader().await?;
         page.put("kept", "1").await?;
         let stores: Vec<StoreId> = page
@@ -92,8 +92,8 @@ async fn reopened_tab_restores_cluster() -> Result<()> {
 
 #[tokio::test]
 async fn reset_creates_cluster_with_requested_size() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.live_page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.live_page("").await?;
         page.leader().await?;
         page.put("old", "1").await?;
         let before = page.frame().await?;
@@ -133,8 +133,8 @@ async fn reset_creates_cluster_with_requested_size() -> Result<()> {
 
 #[tokio::test]
 async fn cluster_reaches_requested_speed() -> Result<()> {
-    run_exclusive(|bench| async move {
-        let page = bench.live_page("").await?;
+    run_exclusive(|fixture| async move {
+        let page = fixture.live_page("").await?;
         page.leader().await?;
         for requested in [100, 4_000] {
             page.run(Run::Speed(requested)).await?;
@@ -161,13 +161,13 @@ const DELETE_DATABASE: &str = "
 
 #[tokio::test]
 async fn store_with_deleted_database_reports_it_and_does_not_vote() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.live_page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.live_page("").await?;
         page.put("kept", "1").await?;
         let lost = page.wait_for_convergence().await?.stores[0].id;
         page.crash(lost).await?;
         page.wait_for_state(lost, &ProcessStatus::Crashed).await?;
-        let database = Database::new(&bench.cluster("c"), lost);
+        let database = Database::new(&fixture.cluster("c"), lost);
         let _: Value = page
             .task(DELETE_DATABASE, &[json!(database.name())])
             .await?;
@@ -200,15 +200,15 @@ const CLEAR_DATABASE: &str = "
 
 #[tokio::test]
 async fn store_with_emptied_database_does_not_vote() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.live_page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.live_page("").await?;
         page.put("kept", "1").await?;
         let stores = page.wait_for_convergence().await?.stores;
         let (emptied, deleted) = (stores[0].id, stores[1].id);
         for (store, script) in [(emptied, CLEAR_DATABASE), (deleted, DELETE_DATABASE)] {
             page.crash(store).await?;
             page.wait_for_state(store, &ProcessStatus::Crashed).await?;
-            let database = Database::new(&bench.cluster("c"), store);
+            let database = Database::new(&fixture.cluster("c"), store);
             let _: Value = page.task(script, &[json!(database.name())]).await?;
         }
         // Nothing recreates a missing disk, not even a fault that needs one.
@@ -231,16 +231,16 @@ async fn store_with_emptied_database_does_not_vote() -> Result<()> {
 
 #[tokio::test]
 async fn orphaned_disks_are_wiped_only_on_confirmation() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.live_page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.live_page("").await?;
         page.put("kept", "1").await?;
-        let url = bench.page_url("");
+        let url = fixture.page_url("");
         let (site, _) = url.split_once("/?").context("no query")?;
         page.session
             .driver
             .goto(format!("{site}/favicon.svg"))
             .await?;
-        let cluster = bench.cluster("c");
+        let cluster = fixture.cluster("c");
         let _: Value = page
             .task(DELETE_DATABASE, &[json!(storage_name(&cluster))])
             .await?;

@@ -84,7 +84,7 @@ pub(crate) fn to_stored_row(view: &RowView) -> StoredRow {
 
 /// All rows on the disk of a store: from IndexedDB, or from the page if the cluster is simulated.
 pub(crate) async fn read_rows(
-    (bench, page): TestEnv<'_>,
+    (fixture, page): TestEnv<'_>,
     store: StoreId,
 ) -> Result<Vec<StoredRow>> {
     if page.url.contains(SIMULATED) {
@@ -96,7 +96,7 @@ pub(crate) async fn read_rows(
             .map(to_stored_row)
             .collect());
     }
-    Database::new(&bench.cluster("c"), store).rows(page).await
+    Database::new(&fixture.cluster("c"), store).rows(page).await
 }
 
 /// Waits until the disk of `store` has a row for which `fits` is true.

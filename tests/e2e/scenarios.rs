@@ -25,13 +25,16 @@ pub(crate) async fn open_scenario(page: &Page, text: &str) -> Result<()> {
 
 #[tokio::test]
 async fn run_round_trips_through_scenario_file() -> Result<()> {
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         let dir = tempfile::tempdir()?;
         let options = Options {
             downloads: Some(dir.path().to_owned()),
             ..Options::default()
         };
-        let page = Page::new(bench.browser(&options).await?, &bench.page_url(SIMULATED));
+        let page = Page::new(
+            fixture.browser(&options).await?,
+            &fixture.page_url(SIMULATED),
+        );
         page.open().await?;
         let first = page.leader().await?.id;
         page.crash(first).await?;
@@ -71,8 +74,8 @@ async fn run_round_trips_through_scenario_file() -> Result<()> {
 
 #[tokio::test]
 async fn lesson_file_opens_in_own_cluster() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("").await?;
         let lesson = include_str!("../../www/scenarios/lessons/three-of-five.toml");
         open_scenario(
             &page,
@@ -99,8 +102,8 @@ async fn read_position_and_seed(page: &Page) -> Result<(u64, u64)> {
 
 #[tokio::test]
 async fn bug_link_opens_before_violation_and_finds_more_schedules() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("&bug=snapshot_keeps_the_old_log").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&bug=snapshot_keeps_the_old_log").await?;
         page.find(&by("shown-bug")).await?;
         page.wait_for_data(&by("past"), "moving", "false").await?;
         let (before, first) = read_position_and_seed(&page).await?;
@@ -125,8 +128,8 @@ async fn bug_link_opens_before_violation_and_finds_more_schedules() -> Result<()
 
 #[tokio::test]
 async fn bug_panel_seeks_to_violation_and_marks_store() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("&bug=half_commits").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&bug=half_commits").await?;
         page.find(&by("shown-bug")).await?;
         page.wait_for_data(&by("past"), "moving", "false").await?;
         let marked = by("store").with("mark", "is-broken");
@@ -147,8 +150,8 @@ async fn bug_panel_seeks_to_violation_and_marks_store() -> Result<()> {
 
 #[tokio::test]
 async fn unknown_bug_link_shows_error_and_cluster_runs() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("&bug=no_such_bug").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&bug=no_such_bug").await?;
         page.find(&by("finder-none")).await?;
         page.put("key", "1").await
     })

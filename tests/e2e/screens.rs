@@ -321,11 +321,11 @@ const EXTERNAL_RUNS: [(&str, &str); 6] = [
 
 #[tokio::test]
 async fn axe_finds_no_issues_in_external_runs_and_embeds() -> Result<()> {
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         let mut issues = Vec::new();
-        let first = bench.page(EXTERNAL_RUNS[0].1).await?;
+        let first = fixture.page(EXTERNAL_RUNS[0].1).await?;
         for (state, query) in EXTERNAL_RUNS {
-            let page = Page::new(first.session.clone(), &bench.page_url(query));
+            let page = Page::new(first.session.clone(), &fixture.page_url(query));
             page.open().await?;
             let opener = match state {
                 "guesses" => Some("finder-guess"),
@@ -389,9 +389,9 @@ fn assert_no_issues(issues: BTreeSet<String>) -> Result<()> {
 
 #[tokio::test]
 async fn all_states_pass_axe_and_fit_small_windows() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page(SLOW_NETWORK).await?;
-        if bench.kind != Kind::Chromium {
+    run_parallel(|fixture| async move {
+        let page = fixture.page(SLOW_NETWORK).await?;
+        if fixture.kind != Kind::Chromium {
             // Only verify that each state is reachable. See `audit_page`.
             return visit_all_states(&page, async |_: &str, _: &str| Ok(())).await;
         }
@@ -420,11 +420,8 @@ async fn all_states_pass_axe_and_fit_small_windows() -> Result<()> {
 }
 
 async fn check_all_states_fit(lang: &'static str, sizes: &'static [(u32, u32)]) -> Result<()> {
-    run_parallel(|bench| async move {
-        if bench.kind != Kind::Chromium {
-            return Ok(());
-        }
-        let page = bench.page(&format!("{SLOW_NETWORK}&lang={lang}")).await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page(&format!("{SLOW_NETWORK}&lang={lang}")).await?;
         let _: Value = page.script(DISABLE_ANIMATIONS, &[]).await?;
         let mut issues = BTreeSet::new();
         visit_all_states(&page, async |state: &str, _: &str| {
@@ -512,8 +509,8 @@ async fn check_scene_fits(
 }
 
 async fn check_all_scenes_fit(lang: &'static str, sizes: &'static [(u32, u32)]) -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page(&format!("&lang={lang}")).await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page(&format!("&lang={lang}")).await?;
         page.pause().await?;
         resize(&page, SIZES[0]).await?;
         let _: Value = page.script(DISABLE_ANIMATIONS, &[]).await?;
@@ -582,8 +579,8 @@ const LIST_PAINTED_SHAPES: &str = "const image = new Image();
 /// Chromium used to skip the shapes that were out of view when the timeline was first painted.
 #[tokio::test]
 async fn timeline_is_painted_after_switching_tabs() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("&theme=light").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&theme=light").await?;
         page.leader().await?;
         page.frame_with("the bars are long enough", |frame| {
             (frame.now.get() > 2_000_000).then_some(())

@@ -7,8 +7,8 @@ use types::{action::Action, raft::Role, scheduler::OperatorRequest};
 
 #[tokio::test]
 async fn isolated_leader_shows_no_new_region_and_no_replies() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.page("&scheduler=on").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&scheduler=on").await?;
         page.put("a", "1").await?;
         let frame = page.wait_for_convergence().await?;
         let old = page.leader().await?.id;

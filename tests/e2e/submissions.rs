@@ -68,8 +68,8 @@ async fn solve(page: &Page, element: &str, lines: &[&str]) -> Result<Submission>
         .await
 }
 
-async fn open_checker(bench: &Fixture, page: &Page, query: &str) -> Result<()> {
-    let url = format!("{}&{query}", crate::instructors::snippet_url(bench, 2));
+async fn open_checker(fixture: &Fixture, page: &Page, query: &str) -> Result<()> {
+    let url = format!("{}&{query}", crate::instructors::snippet_url(fixture, 2));
     page.session.driver.goto(url).await?;
     page.find(&by("check")).await.map(drop)
 }
@@ -116,10 +116,10 @@ async fn check_copy_and_open(page: &Page) -> Result<()> {
 async fn exercise_is_solved_submitted_and_checked() -> Result<()> {
     const FILE: &str = include_str!("../../www/examples/week5.toml");
     const CUT: &str = "partition S1 S2 | S3 S4 S5";
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         let (_outer, page) =
-            open_course_page(&bench, "<raft-playground>", &Options::default()).await?;
-        let file = bench.server.url("/examples/week5.toml");
+            open_course_page(&fixture, "<raft-playground>", &Options::default()).await?;
+        let file = fixture.server.url("/examples/week5.toml");
         let element = format!("<raft-playground scenario=\"{file}\"></raft-playground>");
         let lines = [CUT, "pause", "step", "wait", "campaign S4", "play"];
         let ada = solve(&page, &element, &lines).await?;
@@ -129,14 +129,14 @@ async fn exercise_is_solved_submitted_and_checked() -> Result<()> {
         let eve = solve(&page, &tampered, &["pause S2", CUT, "campaign S4"]).await?;
         ensure!((ada.reached, eve.reached) == (Some(true), Some(true)));
 
-        open_checker(&bench, &page, "hooks=1&lang=en").await?;
+        open_checker(&fixture, &page, "hooks=1&lang=en").await?;
         let (good, cut) = (&ada.link, &ada.link[..100]);
         let (bob, eve) = (&bob.link, &eve.link);
         let list = format!("Ada\t{good}\nBob\t{bob}\nEve\t{eve}\n=Cut\t{cut}\nCopy\t{good}");
         fill_form(&page, json!({ "list": list, "embed": element }), json!({})).await?;
         page.click(&by("check")).await?;
         wait_for_text(&page, "error", "Choose that file").await?;
-        screens::audit_page(&page, bench.kind, "the list of submissions").await?;
+        screens::audit_page(&page, fixture.kind, "the list of submissions").await?;
         fill_form(&page, json!({}), json!({ "week5.toml": FILE })).await?;
         wait_for_text(&page, "file-name", "week5.toml").await?;
         let rows = run_check(&page, TIMEOUT).await?;
@@ -154,13 +154,13 @@ async fn exercise_is_solved_submitted_and_checked() -> Result<()> {
             ensure!(rows[index][3].contains(text), "{rows:?}");
         }
         ensure!(page.text(&by("summary")).await? == "2 of 5 reached the goal, 1 not checked");
-        screens::audit_page(&page, bench.kind, "checked submissions").await?;
+        screens::audit_page(&page, fixture.kind, "checked submissions").await?;
 
         check_copy_and_open(&page).await?;
 
         page.session
             .driver
-            .goto(bench.page_url("&lesson=who-leads"))
+            .goto(fixture.page_url("&lesson=who-leads"))
             .await?;
         page.wait_until_open().await?;
         page.click(&by("lessons-open")).await?;
@@ -196,9 +196,9 @@ const DISK_FAULT_COMMANDS: [&str; 19] = [
 /// The checker has its own host, which must behave exactly like an embed's worker.
 #[tokio::test]
 async fn honest_links_match_their_exercise() -> Result<()> {
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         let (_outer, page) =
-            open_course_page(&bench, "<raft-playground>", &Options::default()).await?;
+            open_course_page(&fixture, "<raft-playground>", &Options::default()).await?;
         let after = ["speed 1", "leads(S5)", "run 500 ms", "link"];
         let stepped = [
             "step",
@@ -249,7 +249,7 @@ async fn honest_links_match_their_exercise() -> Result<()> {
         page.session.driver.enter_default_frame().await?;
         let link = page.task(LINK_AFTER_RESET, &[]).await?;
         links.push((element.to_owned(), link));
-        open_checker(&bench, &page, "lang=en").await?;
+        open_checker(&fixture, &page, "lang=en").await?;
         for (embed, list) in links {
             let fields = json!({ "list": list, "embed": embed, "goal": "regions = 99" });
             fill_form(&page, fields, json!({})).await?;
@@ -301,9 +301,9 @@ async fn many_different_runs_are_checked_in_list_order() -> Result<()> {
         .into_iter()
         .chain(list)
         .collect::<Result<_>>()?;
-    run_parallel(|bench| async move {
-        let page = Page::new(bench.browser(&Options::default()).await?, "");
-        let bookmark = bench.server.url("/handins.html?lang=zh#top");
+    run_parallel(|fixture| async move {
+        let page = Page::new(fixture.browser(&Options::default()).await?, "");
+        let bookmark = fixture.server.url("/handins.html?lang=zh#top");
         page.session.driver.goto(bookmark).await?;
         page.find(&by("check")).await?;
         let url: String = page.script("return location.href", &[]).await?;
@@ -321,7 +321,7 @@ async fn many_different_runs_are_checked_in_list_order() -> Result<()> {
         let is_missed = |cells: &Vec<String>| cells[1] == "未达到" && !cells[3].contains("相同");
         ensure!(rows[0][3].contains("panic"), "{rows:?}");
         ensure!(rows[1..].iter().all(is_missed), "{rows:?}");
-        screens::audit_page(&page, bench.kind, "submissions in Chinese").await
+        screens::audit_page(&page, fixture.kind, "submissions in Chinese").await
     })
     .await
 }

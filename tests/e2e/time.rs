@@ -58,8 +58,8 @@ async fn pause_while_busy(page: &Page) -> Result<Frame> {
 
 #[tokio::test]
 async fn paused_stores_process_nothing() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.live_page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.live_page("").await?;
         page.leader().await?;
         let paused = pause_while_busy(&page).await?;
         let first = page.hashes().await?;
@@ -87,8 +87,8 @@ async fn paused_stores_process_nothing() -> Result<()> {
 
 #[tokio::test]
 async fn step_delivers_exactly_one_event() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.live_page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.live_page("").await?;
         page.leader().await?;
         let mut before = pause_while_busy(&page).await?;
         for _ in 0..STEP_COUNT {
@@ -152,9 +152,9 @@ async fn assert_dots_match_messages(page: &Page, frame: &Frame) -> Result<()> {
 
 #[tokio::test]
 async fn paused_dots_match_in_flight_messages() -> Result<()> {
-    run_parallel(|bench| async move {
+    run_parallel(|fixture| async move {
         let network_faults = "&duplicate_permille=300&reorder_permille=200&loss_permille=50";
-        let page = bench.live_page(network_faults).await?;
+        let page = fixture.live_page(network_faults).await?;
         page.leader().await?;
         let mut kinds = BTreeSet::new();
         let mut duplicates = 0;
@@ -194,8 +194,8 @@ async fn paused_dots_match_in_flight_messages() -> Result<()> {
 
 #[tokio::test]
 async fn idle_cluster_suspends_while_page_is_hidden() -> Result<()> {
-    run_parallel(|bench| async move {
-        let page = bench.live_page("").await?;
+    run_parallel(|fixture| async move {
+        let page = fixture.live_page("").await?;
         page.leader().await?;
         page.run(Run::Speed(10_000)).await?;
         let idle_until = VirtualTime::new(15_000_000);

@@ -12,7 +12,7 @@ const BUILD_TIMEOUT: Duration = Duration::from_secs(600);
 #[tokio::test]
 #[ignore = "slow: builds the page twice"]
 async fn trunk_serve_reloads_the_page_after_a_change() -> Result<()> {
-    run_exclusive(|bench| async move {
+    run_exclusive(|fixture| async move {
         let (watched, dist) = (tempfile::tempdir()?, tempfile::tempdir()?);
         let address = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?;
         let path = std::env::var_os("E2E_TRUNK_PATH").context("E2E_TRUNK_PATH is not set")?;
@@ -28,7 +28,7 @@ async fn trunk_serve_reloads_the_page_after_a_change() -> Result<()> {
         })
         .await?;
 
-        let page = Page::new(bench.browser(&Options::default()).await?, "");
+        let page = Page::new(fixture.browser(&Options::default()).await?, "");
         page.session
             .driver
             .goto(format!("http://{address}/"))

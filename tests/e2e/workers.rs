@@ -80,8 +80,8 @@ async fn wait_for_worker_exit(page: &Page, cluster: &str, store: StoreId) -> Res
 
 #[tokio::test]
 async fn hung_leader_does_not_block_cluster_or_page() -> Result<()> {
-    run_exclusive(|bench| async move {
-        let page = bench.live_page("&election_ticks=5").await?;
+    run_exclusive(|fixture| async move {
+        let page = fixture.live_page("&election_ticks=5").await?;
         let old = page.leader().await?;
         page.put("before", "1").await?;
         let _: Value = page.script(MEASURE_GAPS, &[]).await?;
@@ -136,10 +136,10 @@ async fn hung_leader_does_not_block_cluster_or_page() -> Result<()> {
 
 #[tokio::test]
 async fn killed_worker_cannot_write_after_successor_reads() -> Result<()> {
-    run_exclusive(|bench| async move {
-        let page = bench.live_page("").await?;
+    run_exclusive(|fixture| async move {
+        let page = fixture.live_page("").await?;
         let store = page.leader().await?.id;
-        let cluster = bench.cluster("c");
+        let cluster = fixture.cluster("c");
         let database = Database::new(&cluster, store);
         let lock = format!("{}/{}", storage_name(&cluster), store.get());
         let holder: String = page
@@ -192,9 +192,9 @@ async fn killed_worker_cannot_write_after_successor_reads() -> Result<()> {
 
 #[tokio::test]
 async fn cluster_progresses_while_main_thread_is_blocked() -> Result<()> {
-    run_exclusive(|bench| async move {
+    run_exclusive(|fixture| async move {
         // Short election timeouts, so that even three elections fit into the time.
-        let page = bench
+        let page = fixture
             .live_page("&election_ticks=5&heartbeat_ticks=1")
             .await?;
         let old = page.leader().await?;
@@ -202,7 +202,7 @@ async fn cluster_progresses_while_main_thread_is_blocked() -> Result<()> {
         page.pause().await?;
         page.crash(old.id).await?;
         page.wait_for_state(old.id, &ProcessStatus::Crashed).await?;
-        wait_for_worker_exit(&page, &bench.cluster("c"), old.id).await?;
+        wait_for_worker_exit(&page, &fixture.cluster("c"), old.id).await?;
         let put = json!({ "Put": { "key": b"meanwhile".to_vec(), "value": b"2".to_vec() } });
         let submit = json!({ "Submit": { "command": put, "via": null } });
         let before: u64 = page
@@ -262,10 +262,10 @@ const SEND_GARBAGE: &str = "
 
 #[tokio::test]
 async fn workers_report_undecodable_requests() -> Result<()> {
-    run_parallel(|bench| async move {
-        let session = bench.browser(&Options::default()).await?;
+    run_parallel(|fixture| async move {
+        let session = fixture.browser(&Options::default()).await?;
         let page = Page::new(session, "");
-        let url = bench.server.url("/offline.js");
+        let url = fixture.server.url("/offline.js");
         page.session.driver.goto(url).await?;
         let roles = [
             "store", "replay", "finder", "reader", "lesson", "runner", "trace",
@@ -281,12 +281,12 @@ async fn workers_report_undecodable_requests() -> Result<()> {
 
 #[tokio::test]
 async fn replay_job_fails_when_its_worker_cannot_load() -> Result<()> {
-    run_parallel(|bench| async move {
-        bench.server.reconfigure(Hosting {
+    run_parallel(|fixture| async move {
+        fixture.server.reconfigure(Hosting {
             pages: [("/replay-worker_bg.wasm".to_owned(), b"no module".to_vec())].into(),
             ..Hosting::default()
         });
-        let page = bench.page("").await?;
+        let page = fixture.page("").await?;
         let result = page.replay(ReplayJob::Frames).await?;
         ensure!(
             matches!(result, Err(ReplayError::Ended { .. })),

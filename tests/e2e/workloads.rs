@@ -34,11 +34,12 @@ async fn run_through_election(page: &Page) -> Result<()> {
 
 #[tokio::test]
 async fn workload_survives_election_with_simulated_stores() -> Result<()> {
-    run_parallel(|bench| async move { run_through_election(&bench.page("").await?).await }).await
+    run_parallel(|fixture| async move { run_through_election(&fixture.page("").await?).await })
+        .await
 }
 
 #[tokio::test]
 async fn workload_survives_election_with_real_disks() -> Result<()> {
-    run_parallel(|bench| async move { run_through_election(&bench.live_page("").await?).await })
+    run_parallel(|fixture| async move { run_through_election(&fixture.live_page("").await?).await })
         .await
 }

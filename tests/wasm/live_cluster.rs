@@ -4,13 +4,13 @@ use std::{cell::RefCell, collections::BTreeMap, fmt::Debug, rc::Rc};
 
 use gloo_timers::future::TimeoutFuture;
 use port::Client;
-use protocol::{AskId, BUILD, ClusterName, DiskKind, FromConductor, Run, ToConductor};
+use protocol::{BUILD, ClusterName, DiskKind, FromConductor, RequestId, Run, ToConductor};
 use raftstore::rows::{self, ApplyState, Content, RaftState, RegionState};
 use types::{
-    action::{Acted, Action, Misuse},
+    action::{Action, ActionOutcome, Misuse},
     admin::AdminState,
     disk::RowKey,
-    frame::{Frame, Life, OperationState},
+    frame::{Frame, OperationState, ProcessStatus},
     id::{RegionId, StoreId},
     raft::{LogIndex, Role},
     settings::Settings,
@@ -44,7 +44,7 @@ pub fn start_worker() {
 #[derive(Default)]
 struct Inbox {
     frame: Option<Box<Frame>>,
-    results: BTreeMap<AskId, Result<Acted, Misuse>>,
+    results: BTreeMap<RequestId, Result<ActionOutcome, Misuse>>,
     /// Violations, crashed workers and other unexpected messages.
     errors: Vec<String>,
 }
@@ -53,7 +53,7 @@ impl Inbox {
     fn receive(&mut self, message: Result<FromConductor, port::Error>) {
         match message {
             Ok(FromConductor::Frame(frame)) => self.frame = Some(frame),
-            Ok(FromConductor::Acted { ask, result }) => drop(self.results.insert(ask, result)),
+            Ok(FromConductor::Acted { id, result }) => drop(self.results.insert(id, result)),
             Ok(
                 FromConductor::Hello { .. }
                 | FromConductor::Opened {
@@ -153,10 +153,10 @@ impl LiveCluster {
     }
 
     /// Executes an action, and waits until frames show the state after it.
-    pub(crate) async fn act(&self, action: Action) -> Acted {
-        let ask = self.inbox.borrow().results.len() as AskId;
-        self.conductor.send(&ToConductor::Act { ask, action });
-        let result = async || self.inbox.borrow().results.get(&ask).cloned().ok_or(());
+    pub(crate) async fn act(&self, action: Action) -> ActionOutcome {
+        let id = self.inbox.borrow().results.len() as RequestId;
+        self.conductor.send(&ToConductor::Act { id, action });
+        let result = async || self.inbox.borrow().results.get(&id).cloned().ok_or(());
         let result = self.poll("result of the action", result).await;
         self.inbox.borrow_mut().frame = None;
         result.expect("the action is valid")
@@ -202,7 +202,10 @@ impl LiveCluster {
     /// Waits for a leader of the first region that has committed its whole log.
     pub(crate) async fn leader(&self) -> StoreId {
         let leader = |frame: &Frame| {
-            let running = frame.stores.iter().filter(|store| store.life == Life::Up);
+            let running = frame
+                .stores
+                .iter()
+                .filter(|store| store.life == ProcessStatus::Up);
             let leaders = running.filter(|store| store.role == Role::Leader);
             let leader = leaders.max_by_key(|store| store.term)?;
             (leader.commit == leader.last.index).then_some(leader.id)
@@ -225,7 +228,7 @@ impl LiveCluster {
         self.act(Action::Start { store }).await;
         let is_up = |frame: &Frame| {
             let found = frame.stores.iter().find(|found| found.id == store)?;
-            (found.life == Life::Up).then_some(())
+            (found.life == ProcessStatus::Up).then_some(())
         };
         self.wait("restart", is_up).await;
     }

@@ -4,7 +4,7 @@
 use raftstore::rows::PeerState;
 use types::{
     action::Action, frame::Frame, id::StoreId, raft::Role, scheduler::OperatorRequest,
-    settings::Settings, store::AdminCommand,
+    settings::Settings, store::AdminCommand, verdict::HistoryVerdict, workload::Workload,
 };
 use wasm_bindgen_test::wasm_bindgen_test;
 
@@ -201,4 +201,23 @@ async fn split_persists_both_regions_on_every_store() {
     assert_durable(&cluster, &STORES, is_split).await;
     cluster.assert_value("a", "left").await;
     cluster.assert_value("z", "right").await;
+}
+
+#[wasm_bindgen_test]
+async fn workload_stays_linearizable_across_leader_restart() {
+    let cluster = LiveCluster::start("workload", settings(3)).await;
+    let wait_for_checks = async |count: u64| {
+        let history = |frame: &Frame| {
+            let history = &frame.checks.history;
+            (history.checked >= count).then(|| history.clone())
+        };
+        cluster.wait("checked operations", history).await
+    };
+    cluster
+        .act(Action::Workload(Some(Workload::default())))
+        .await;
+    let before = wait_for_checks(20).await;
+    cluster.restart(&[cluster.leader().await]).await;
+    let after = wait_for_checks(before.checked + 100).await;
+    assert_eq!(after.verdict, HistoryVerdict::Linearizable);
 }

@@ -1,8 +1,8 @@
 //! `cargo xtask figures`: measures the page's download size, latency and resource usage.
 //!
 //! Measurements are saved in `target/bench/` as lists of `{name, value, unit, reference, ratio}`,
-//! one file per source. The end-to-end suite measures the page in Chromium, and this module
-//! measures sizes. `--check` enforces the size limits, and the suite enforces limits on counts.
+//! one file per source. `tests/bench` measures the page in Chromium, and this module measures
+//! sizes. `--check` enforces the size limits, and `tests/e2e/budgets.rs` enforces limits on counts.
 //! Timings have no limits because they depend on the machine.
 
 use std::collections::BTreeSet;
@@ -22,9 +22,6 @@ const COMPRESS_SCRIPT: &str = "const { brotliCompressSync } = require('zlib'); \
     const size = (file) => brotliCompressSync(require('fs').readFileSync(file)).length; \
     console.log(JSON.stringify(process.argv.slice(1).map(size)));";
 
-/// Seconds of writes after which the page's memory is measured again.
-const WRITE_DURATION_SECS: &str = "300";
-
 /// The target value of a measurement, and an optional hard limit.
 struct Goal {
     name: &'static str,
@@ -43,7 +40,7 @@ const fn goal_with_limit(name: &'static str, goal: f64, limit: f64) -> Goal {
 }
 
 /// The targets, in display order.
-const GOALS: [Goal; 38] = [
+const GOALS: [Goal; 39] = [
     goal_with_limit(SIZE_UNTIL_STAGE, 480.0, 480.0),
     goal_with_limit(SIZE_AFTER_STAGE, 378.0, 378.0),
     goal(REQUESTS, 40.0),
@@ -65,6 +62,7 @@ const GOALS: [Goal; 38] = [
     goal("longest task", 50.0),
     goal("memory, at the start", 120.0),
     goal("memory, after writes", 120.0),
+    goal("memory, after seeks", 120.0),
     goal("workload, writes in ten minutes", 29_000.0),
     goal("workload, memory after two minutes", 120.0),
     goal("workload, memory after ten minutes", 120.0),
@@ -159,11 +157,12 @@ fn measure(options: &Figures, steps: &mut Steps) -> Result<()> {
     let chromium = Browser::Chromium.prepare(&InstalledTools::default(), steps)?;
     let go = go_tests::prepare(steps)?;
     let log = exec::report_dir("logs")?.join("figures.log");
-    let mut command = test::e2e_command("e2e")?;
+    let mut command = test::e2e_command(["--test", "e2e"]);
     chromium.configure(&mut command);
     go_tests::add_to_path(go.as_deref(), &mut command)?;
-    command.args(["--", "--include-ignored", "figures::", "transfer::"]);
-    command.env("E2E_WRITING_SECONDS", WRITE_DURATION_SECS);
+    // The filters select the benchmarks, and the test that records the requests of a first visit.
+    command.args(["--bench", "page", "--", "--include-ignored"]);
+    command.args(["::measure_", "budgets::first_visit"]);
     command.env("E2E_TOOLS", engine_tools::build(steps)?);
     steps.run("measure", |progress| {
         exec::run_logged(&mut command, &log, progress)

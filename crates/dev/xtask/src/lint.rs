@@ -50,7 +50,8 @@ const CHECKS: [(&str, &str); 5] = [
     // `--all-targets` skips targets with `test = false`.
     (
         "clippy-e2e",
-        "clippy --workspace --no-default-features --test e2e --test shots -- -D warnings",
+        "clippy --workspace --no-default-features --test e2e --test shots --bench page \
+         -- -D warnings",
     ),
     (
         "clippy-wasm",

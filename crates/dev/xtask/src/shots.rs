@@ -28,7 +28,7 @@ pub(crate) fn run(options: &Shots, steps: &mut Steps) -> Result<()> {
     page::Trunk::prepare(page::Profile::Quick, steps)?.build_hooks(steps)?;
     let dir = exec::report_dir("shots")?;
     let log = exec::report_dir("logs")?.join("shots.log");
-    let mut command = test::e2e_command("shots")?;
+    let mut command = test::e2e_command(["--test", "shots"]);
     chromium.configure(&mut command);
     command.env("E2E_SHOTS", &dir);
     steps.run("shots", |progress| {

@@ -23,13 +23,13 @@ use crate::{examples, release, wasm_runner};
 /// End-to-end tests whose results do not depend on the browser, so they are skipped in Firefox.
 const CHROMIUM_ONLY_TESTS: &[&str] = &[
     "basics::cluster_works_with",
+    "budgets::",
     "checks::",
     "clusters::duplicate_cluster_name",
     "course::",
     "disks::twenty_crashes",
     "element::embed_enforces_allow",
     "embed::malicious_url_values",
-    "figures::",
     "finder::",
     "forms::",
     "submissions::honest_links",
@@ -58,11 +58,12 @@ const CHROMIUM_ONLY_TESTS: &[&str] = &[
     "releases::removed_engine_is",
     "scenarios::",
     "screens::axe_finds",
+    "screens::chinese_text_fits",
+    "screens::english_text_fits",
     "screens::scenes_fit",
     "store_state::",
     "time::step_delivers_exactly",
     "time::paused_dots_match",
-    "transfer::",
     "trunk_serve::",
     "commands::",
     "browser_faults::invalid_url_shows",
@@ -406,7 +407,7 @@ impl TestEnvironment {
             _ => site.page.clone(),
         };
         let cli = engine_tools::build(steps)?;
-        let mut command = e2e_command("e2e")?;
+        let mut command = e2e_command(["--test", "e2e"]);
         command.env("E2E_DIST", &page).env("E2E_TOOLS", &cli);
         command.env("E2E_TRUNK_PATH", &site.trunk_path);
         command.envs(site.asset_paths.iter().cloned());
@@ -441,15 +442,14 @@ fn workspace_test_command() -> Command {
 }
 
 /// Returns the command for an end-to-end suite.
-pub(crate) fn e2e_command(suite: &str) -> Result<Command> {
+pub(crate) fn e2e_command(target: [&str; 2]) -> Command {
     let mut command = workspace_test_command();
-    command.args(["--test", suite]);
+    command.args(target);
     command
         // Start all tests at once. The suite does its own scheduling.
         .env("RUST_TEST_THREADS", "200")
-        .env("E2E_DIST", page::dist())
-        .env("E2E_BENCH", exec::report_dir("bench")?);
-    Ok(command)
+        .env("E2E_DIST", page::dist());
+    command
 }
 
 /// Runs a test command and parses its results, even if it fails.

@@ -60,7 +60,7 @@ func TestMain(m *testing.M) {
 func buildOnce(t *testing.T, dir string) string {
 	t.Helper()
 	if _, err := exec.LookPath("node"); err != nil {
-		t.Skip("requires Node to run WebAssembly")
+		t.Fatal("Node is required to run WebAssembly")
 	}
 	buildCache.Lock()
 	defer buildCache.Unlock()

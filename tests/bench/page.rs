@@ -1,7 +1,4 @@
-//! Measures load times and the resource usage of an open page. Timings are never asserted.
-//!
-//! `cargo xtask figures` prints the results next to their targets. In other runs, these tests check
-//! only counts against their limits, and run in parallel with other tests.
+//! Load times, CPU and memory usage, and seek latency of the page.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -12,13 +9,12 @@ use anyhow::{Context, Result, ensure};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tests::harness::{
-    Fixture, Hosting, Kind, ONE_REGION, Options, Page, SIMULATED, Server, Session, by, log_line,
-    run_exclusive, run_parallel, target,
+    Fixture, Hosting, ONE_REGION, Options, Page, SIMULATED, Server, Session, build_lab,
+    build_patched_lab, by, choose_file, run_exclusive,
 };
-use types::verdict::HistoryVerdict;
 use types::{action::Action, frame::ProcessStatus, store::Command, workload::Workload};
 
-use crate::own_raft;
+use crate::{Measurement, save_measurements};
 
 /// Number of samples per timing. The result is the median.
 const SAMPLES: usize = 10;
@@ -26,33 +22,21 @@ const SAMPLES: usize = 10;
 const KEY_COUNT: usize = 50;
 /// Number of seeks measured for each kind of moment.
 const SEEK_COUNT: u64 = 40;
-/// How long CPU usage is measured, and how long layouts are counted in other runs.
+/// How long CPU usage is measured.
 const SAMPLE_WINDOW: Duration = Duration::from_secs(6);
-const SHORT_SAMPLE_WINDOW: Duration = Duration::from_secs(2);
+/// How long the client writes before memory is measured again.
+const WRITE_DURATION: Duration = Duration::from_secs(300);
 /// Measurement time for a hidden page, where an idle cluster is suspended after ten seconds.
 const HIDDEN_SAMPLE_WINDOW: Duration = Duration::from_secs(20);
 /// Time by which a first visit has cached the page for offline use.
 const OFFLINE_CACHE_DELAY: Duration = Duration::from_secs(40);
-/// Requests are counted until this long after the first leader is elected.
-const REQUEST_WINDOW: Duration = Duration::from_secs(30);
-/// Maximum number of requests in that period.
-const MAX_REQUESTS: usize = 50;
-/// Maximum layouts and style recalculations per second on a paused page.
-const MAX_PAUSED_LAYOUT_RATE: f64 = 5.0;
-
-/// Waits in the page until it shows a leader. Returns the milliseconds since navigation, and what
-/// the page had fetched when it drew the stage.
+/// Waits in the page until it shows a leader. Returns [`LoadTimings`].
 const WAIT_FOR_LEADER: &str = "
     const leads = (store) => store.role === 'Leader' && store.life === 'Up';
     const seen = {};
     for (;;) {
         const now = performance.now();
-        if (seen.stage === undefined && document.getElementById('stage')) {
-            const here = (entry) => entry.responseEnd > 0 && entry.responseEnd <= now;
-            const resources = performance.getEntriesByType('resource').filter(here);
-            seen.stage = now;
-            seen.fetched = resources.map((entry) => new URL(entry.name).pathname);
-        }
+        if (document.getElementById('stage')) seen.stage ??= now;
         const frame = window.playground && JSON.parse(window.playground.frame());
         if (frame) seen.open ??= now;
         if (frame && frame.stores.some(leads)) return { ...seen, leader: now };
@@ -181,26 +165,6 @@ struct LoadTimings {
     stage: f64,
     open: f64,
     leader: f64,
-    /// The paths that the page itself fetched until the stage was drawn.
-    fetched: Vec<String>,
-}
-
-/// How long to write before measuring memory, or `None` if timings are not measured.
-pub(crate) fn write_duration() -> Option<Duration> {
-    let seconds = std::env::var("E2E_WRITING_SECONDS").ok()?;
-    seconds.parse().ok().map(Duration::from_secs)
-}
-
-/// Runs a test in isolation if timings are measured.
-async fn measure<F, Fut>(body: F) -> Result<()>
-where
-    F: FnOnce(Arc<Fixture>) -> Fut,
-    Fut: Future<Output = Result<()>>,
-{
-    match write_duration() {
-        Some(_) => run_exclusive(body).await,
-        None => run_parallel(body).await,
-    }
 }
 
 fn median(times: impl Iterator<Item = f64>) -> f64 {
@@ -214,62 +178,12 @@ fn median(times: impl Iterator<Item = f64>) -> f64 {
     }
 }
 
-/// A named benchmark result.
-pub(crate) struct Measurement {
-    pub(crate) name: &'static str,
-    pub(crate) value: f64,
-    pub(crate) unit: &'static str,
-}
-
-impl Measurement {
-    pub(crate) const fn ms(name: &'static str, value: f64) -> Self {
-        Self::new(name, value, "ms")
-    }
-
-    pub(crate) const fn new(name: &'static str, value: f64, unit: &'static str) -> Self {
-        Self { name, value, unit }
-    }
-}
-
-/// Prints figures and saves them. `suffix` distinguishes the file from those of other tests.
-pub(crate) fn save_measurements(
-    fixture: &Fixture,
-    suffix: &str,
-    figures: &[Measurement],
-) -> Result<()> {
-    let list: Vec<Value> = figures
-        .iter()
-        .map(|Measurement { name, value, unit }| {
-            let value = (value * 10.0).round() / 10.0;
-            json!({ "name": name, "value": value, "unit": unit, "reference": null, "ratio": null })
-        })
-        .collect();
-    for Measurement { name, value, unit } in figures {
-        log_line(&format!(
-            "{}: {name}: {value:.1} {unit}",
-            fixture.kind.name()
-        ));
-    }
-    save_json(&format!("{}{suffix}", fixture.kind.name()), &json!(list))
-}
-
-fn save_json(name: &str, value: &Value) -> Result<()> {
-    let dir = match std::env::var_os("E2E_BENCH") {
-        Some(dir) => PathBuf::from(dir),
-        None => target("bench")?,
-    };
-    let file = dir.join(format!("{name}.json"));
-    let text = serde_json::to_string_pretty(value)?;
-    std::fs::write(&file, text).with_context(|| format!("cannot write {}", file.display()))
-}
-
 #[tokio::test]
 async fn measure_first_election_and_store_restart() -> Result<()> {
-    measure(|fixture| async move {
-        let samples = write_duration().map_or(1, |_| SAMPLES);
+    run_exclusive(|fixture| async move {
         let session = fixture.browser(&Options::default()).await?;
         let mut loads: Vec<LoadTimings> = Vec::new();
-        for i in 0..samples {
+        for i in 0..SAMPLES {
             let cluster = fixture.cluster(&format!("n{i}"));
             let url = fixture
                 .server
@@ -285,14 +199,11 @@ async fn measure_first_election_and_store_restart() -> Result<()> {
         let victims: Vec<_> = followers.filter(|store| *store != first).collect();
         page.put("some", "data").await?;
         let mut restart = Vec::new();
-        for i in 0..samples {
+        for i in 0..SAMPLES {
             let victim = victims[i % victims.len()];
             page.crash(victim).await?;
             page.wait_for_state(victim, &ProcessStatus::Crashed).await?;
             restart.push(page.task(RESTART_STORE, &[json!(victim.get())]).await?);
-        }
-        if write_duration().is_none() {
-            return Ok(());
         }
         let median_of = |field: fn(&LoadTimings) -> f64| median(loads.iter().map(field));
         let figures = [
@@ -320,12 +231,11 @@ struct PageCost {
 
 impl PageCost {
     async fn sample(page: &Page, session: &Session) -> Result<Self> {
-        let window = write_duration().map_or(SHORT_SAMPLE_WINDOW, |_| SAMPLE_WINDOW);
         let (before, first): (_, f64) = (
             session.metrics().await?,
             page.script(GET_FRAME_COUNT, &[]).await?,
         );
-        let load = session.cpu_usage(window).await;
+        let load = session.cpu_usage(SAMPLE_WINDOW).await;
         let (after, last): (_, f64) = (
             session.metrics().await?,
             page.script(GET_FRAME_COUNT, &[]).await?,
@@ -345,18 +255,14 @@ impl PageCost {
     }
 }
 
-/// Starts a Chromium with background throttling, and a dedicated server. Returns `None` for
-/// Firefox, which does not report layouts and shares its processes between pages.
-async fn start_chromium(fixture: &Fixture) -> Result<Option<(Arc<Session>, Server)>> {
-    if fixture.kind != Kind::Chromium {
-        return Ok(None);
-    }
+/// Starts a Chromium with background throttling, and a dedicated server.
+async fn start_chromium(fixture: &Fixture) -> Result<(Arc<Session>, Server)> {
     let options = Options {
         throttle_background: true,
         ..Options::default()
     };
     let session = fixture.browser(&options).await?;
-    Ok(Some((session, fixture.serve(Hosting::default()).await?)))
+    Ok((session, fixture.serve(Hosting::default()).await?))
 }
 
 /// Opens a cluster with the default settings, and waits for its leader.
@@ -364,13 +270,13 @@ async fn open_cluster(
     fixture: &Fixture,
     (session, server): &(Arc<Session>, Server),
     stores: u32,
-) -> Result<(Page, LoadTimings)> {
+) -> Result<Page> {
     let cluster = fixture.cluster(&format!("n{stores}"));
     let url = server.url(&format!("/?hooks=1&stores={stores}&cluster={cluster}"));
     session.driver.goto(url.as_str()).await?;
     let page = Page::new(session.clone(), &url);
-    let timings = page.task(WAIT_FOR_LEADER, &[]).await?;
-    Ok((page, timings))
+    page.task::<LoadTimings>(WAIT_FOR_LEADER, &[]).await?;
+    Ok(page)
 }
 
 const fn percent(name: &'static str, value: f64) -> Measurement {
@@ -381,56 +287,16 @@ const fn per_second(name: &'static str, value: f64) -> Measurement {
     Measurement::new(name, value, "per second")
 }
 
-/// Returns the requested paths, excluding test hooks. Fails if there are too many.
-fn checked_request_paths(server: &Server) -> Result<Vec<String>> {
-    let all = server.requests().into_iter().map(|request| request.path);
-    let all: Vec<String> = all.filter(|path| is_production_path(path)).collect();
-    ensure!(all.len() <= MAX_REQUESTS, "{} requests: {all:?}", all.len());
-    Ok(all)
-}
-
-/// Only tests load the hooks.
-fn is_production_path(path: &str) -> bool {
-    !path.starts_with("/hooks")
-}
-
 #[tokio::test]
-async fn initial_load_makes_few_requests() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let page = fixture.live_page("").await?;
-        page.leader().await?;
-        // The page loads the rest when the cluster runs.
-        tokio::time::sleep(Duration::from_secs(2)).await;
-        checked_request_paths(&fixture.server).map(drop)
-    })
-    .await
-}
-
-#[tokio::test]
-#[ignore = "slow: measures for 30 seconds"]
-async fn measure_open_page_requests_and_cost() -> Result<()> {
-    measure(|fixture| async move {
-        let Some(browser) = start_chromium(&fixture).await? else {
-            return Ok(());
-        };
-        let (session, server) = &browser;
-        let (page, timings) = open_cluster(&fixture, &browser, 5).await?;
-        let elected_at = Instant::now();
-        let mut figures = match write_duration() {
-            Some(_) => measure_idle_page(&page, session).await?,
-            None => Vec::new(),
-        };
-        tokio::time::sleep(REQUEST_WINDOW.saturating_sub(elected_at.elapsed())).await;
-        let mut until_stage = timings.fetched;
-        until_stage.retain(|path| is_production_path(path));
-        let fetched = json!({ "until_stage": until_stage, "all": checked_request_paths(server)? });
-        save_json("fetched", &fetched)?;
-        let Some(time) = write_duration() else {
-            return Ok(());
-        };
+async fn measure_open_page_cost() -> Result<()> {
+    run_exclusive(|fixture| async move {
+        let browser = start_chromium(&fixture).await?;
+        let session = &browser.0;
+        let page = open_cluster(&fixture, &browser, 5).await?;
+        let mut figures = measure_idle_page(&page, session).await?;
         let memory = || session.page_memory().unwrap_or_default();
         figures.push(Measurement::new("memory, at the start", memory(), "MB"));
-        write_for(&page, time).await?;
+        write_for(&page, WRITE_DURATION).await?;
         figures.push(Measurement::new("memory, after writes", memory(), "MB"));
         figures.extend(measure_seeks(&page).await?);
         figures.push(Measurement::new("memory, after seeks", memory(), "MB"));
@@ -507,24 +373,13 @@ async fn write_for(page: &Page, time: Duration) -> Result<()> {
 
 #[tokio::test]
 async fn measure_paused_hidden_and_large_cluster_cost() -> Result<()> {
-    measure(|fixture| async move {
-        let Some(browser) = start_chromium(&fixture).await? else {
-            return Ok(());
-        };
+    run_exclusive(|fixture| async move {
+        let browser = start_chromium(&fixture).await?;
         let session = &browser.0;
-        let (page, _) = open_cluster(&fixture, &browser, 5).await?;
+        let page = open_cluster(&fixture, &browser, 5).await?;
         page.pause().await?;
         tokio::time::sleep(Duration::from_secs(2)).await;
         let cost = PageCost::sample(&page, session).await?;
-        ensure!(
-            cost.layouts <= MAX_PAUSED_LAYOUT_RATE && cost.styles <= MAX_PAUSED_LAYOUT_RATE,
-            "a paused page has {} layouts and {} style recalculations per second",
-            cost.layouts,
-            cost.styles
-        );
-        if write_duration().is_none() {
-            return Ok(());
-        }
         tokio::time::sleep(OFFLINE_CACHE_DELAY).await;
         let paused = session.cpu_usage(SAMPLE_WINDOW).await;
         page.play().await?;
@@ -533,7 +388,7 @@ async fn measure_paused_hidden_and_large_cluster_cost() -> Result<()> {
         tokio::time::sleep(Duration::from_secs(12)).await;
         let hidden = session.cpu_usage(HIDDEN_SAMPLE_WINDOW).await;
         session.driver.maximize_window().await?;
-        let (page, _) = open_cluster(&fixture, &browser, 9).await?;
+        let page = open_cluster(&fixture, &browser, 9).await?;
         page.task::<Value>(COUNT_FRAMES, &[]).await?;
         let nine = PageCost::sample(&page, session).await?;
         let mut figures = vec![
@@ -543,7 +398,7 @@ async fn measure_paused_hidden_and_large_cluster_cost() -> Result<()> {
             percent("CPU, hidden", hidden),
             Measurement::ms("main thread per frame, 9 stores", nine.frame),
         ];
-        let (page, _) = open_cluster(&fixture, &browser, 5).await?;
+        let page = open_cluster(&fixture, &browser, 5).await?;
         for (name, size) in [("a log of 10 MB", 10), ("a log of 100 MB", 100)] {
             let read = page.task(TIME_LOG_CHECK, &[json!(size)]).await?;
             figures.push(Measurement::ms(name, read));
@@ -580,11 +435,9 @@ async fn retained_memory(session: &Session) -> Result<f64> {
 
 #[tokio::test]
 async fn measure_ten_minute_workload() -> Result<()> {
-    measure(|fixture| async move {
-        let (Some(_), Some(browser)) = (write_duration(), start_chromium(&fixture).await?) else {
-            return Ok(());
-        };
-        let (session, (page, _)) = (&browser.0, open_cluster(&fixture, &browser, 5).await?);
+    run_exclusive(|fixture| async move {
+        let browser = start_chromium(&fixture).await?;
+        let (session, page) = (&browser.0, open_cluster(&fixture, &browser, 5).await?);
         let workload = Workload {
             per_second: 50,
             write_percent: 100,
@@ -601,7 +454,6 @@ async fn measure_ten_minute_workload() -> Result<()> {
         tokio::time::sleep(until(600 - MEMORY_SAMPLES)).await;
         let late = mean_memory(session).await;
         let frame = page.frame().await?;
-        ensure!(frame.checks.history.verdict == HistoryVerdict::Linearizable);
         let done = frame.load.done as f64;
         let late_retained = retained_memory(session).await?;
         let figures = [
@@ -619,14 +471,11 @@ async fn measure_ten_minute_workload() -> Result<()> {
 
 #[tokio::test]
 async fn measure_frame_rate_during_student_tests() -> Result<()> {
-    measure(|fixture| async move {
-        if write_duration().is_none() || fixture.kind != Kind::Chromium {
-            return Ok(());
-        }
+    run_exclusive(|fixture| async move {
         let dir = tempfile::tempdir()?;
-        let program = own_raft::build_lab(dir.path(), None).await?;
+        let program = build_lab(dir.path(), None).await?;
         let page = fixture.page("&own_raft=1").await?;
-        own_raft::choose_file(&page, &program).await?;
+        choose_file(&page, &program).await?;
         page.find_within(&by("own-stop"), SAMPLE_WINDOW).await?;
         page.task::<Value>(COUNT_FRAMES, &[]).await?;
         tokio::time::sleep(SAMPLE_WINDOW).await;
@@ -649,7 +498,7 @@ async fn record_long_run(dir: &Path, seconds: u32) -> Result<PathBuf> {
          round++ {{"
     );
     let change = ("for round := 0; round < 300; round++ {", rounds.as_str());
-    let program = own_raft::build_patched_lab(dir, "mutex/test_test.go", Some(change)).await?;
+    let program = build_patched_lab(dir, "mutex/test_test.go", Some(change)).await?;
     let tools = std::env::var("E2E_TOOLS").context("E2E_TOOLS is not set")?;
     let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
     let file = dir.join(format!("{seconds}.run"));
@@ -669,9 +518,7 @@ async fn record_long_run(dir: &Path, seconds: u32) -> Result<PathBuf> {
 /// Returns the page and the milliseconds until the run is drawn.
 async fn open_run(fixture: &Fixture, file: &Path) -> Result<(Page, f64)> {
     // A shared browser would retain memory from other tests.
-    let (session, _) = start_chromium(fixture)
-        .await?
-        .context("only Chromium is measured")?;
+    let (session, _) = start_chromium(fixture).await?;
     let page = Page::new(
         session,
         &fixture.page_url(&format!("{SIMULATED}&own_raft=1")),
@@ -679,7 +526,7 @@ async fn open_run(fixture: &Fixture, file: &Path) -> Result<(Page, f64)> {
     page.open().await?;
     page.find(&by("own-file")).await?;
     page.task::<Value>(TIME_RUN_LOAD, &[]).await?;
-    own_raft::choose_file(&page, file).await?;
+    choose_file(&page, file).await?;
     let opened = page.task("return await window.opened;", &[]).await?;
     Ok((page, opened))
 }
@@ -695,10 +542,7 @@ async fn measure_timeline_seeks(page: &Page, seconds: u64) -> Result<f64> {
 
 #[tokio::test]
 async fn measure_long_student_runs_on_stage() -> Result<()> {
-    measure(|fixture| async move {
-        if write_duration().is_none() || fixture.kind != Kind::Chromium {
-            return Ok(());
-        }
+    run_exclusive(|fixture| async move {
         let dir = tempfile::tempdir()?;
         let minute = record_long_run(dir.path(), 60).await?;
         let two_minutes = record_long_run(dir.path(), 120).await?;

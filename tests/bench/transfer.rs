@@ -1,20 +1,19 @@
-//! Transfers a multi-chunk snapshot in the page, and measures the transfer time of a large one.
+//! The time that it takes to transfer a large snapshot.
 
-use anyhow::{Result, ensure};
+use anyhow::{Context, Result, ensure};
 use serde::Deserialize;
 use serde_json::json;
-use tests::harness::{Database, Fixture, Page, by, run_exclusive, run_parallel};
+use tests::harness::{Database, Fixture, Page, by, run_exclusive};
 use types::action::Action;
 use types::id::StoreId;
 use types::scheduler::OperatorRequest;
 
-use crate::figures::{Measurement, save_measurements, write_duration};
-use crate::rows::{MULTI_REGION, store_without_peer, wait_for_leader};
+use crate::{Measurement, save_measurements};
 
 /// The size of a value in bytes.
 const VALUE_BYTES: u64 = 16 << 10;
-/// Minimal latency. Otherwise the per-chunk link latency would dominate the time.
-const FAST_LINKS: &str = "&latency_ms_min=1&latency_ms_max=1";
+/// The latency is minimal, because the per-chunk link latency would otherwise dominate the time.
+const SETTINGS: &str = "&scheduler=on&replicas=3&latency_ms_min=1&latency_ms_max=1";
 /// Number of concurrent writes. Frames contain the latest operations with their values.
 const CONCURRENT_WRITES: u64 = 32;
 /// Number of operations in a frame. This many small writes push the large ones out.
@@ -109,13 +108,12 @@ async fn add_peer_and_wait(
 }
 
 /// Fills a region with `values` values, then adds a peer.
-async fn run_transfer(fixture: &Fixture, values: u64, params: &str) -> Result<TransferStats> {
-    let page = fixture
-        .live_page(&format!("{MULTI_REGION}{FAST_LINKS}{params}"))
-        .await?;
-    wait_for_leader(&page).await?;
+async fn run_transfer(fixture: &Fixture, values: u64) -> Result<TransferStats> {
+    let page = fixture.live_page(SETTINGS).await?;
     fill(&page, values).await?;
-    let to = store_without_peer(&page).await?;
+    let stores = page.frame().await?.stores;
+    let spare = stores.iter().find(|store| store.peer.is_none());
+    let to = spare.context("every store has a peer")?.id;
     let database = Database::new(&fixture.cluster("c"), to);
     let stats = add_peer_and_wait(&page, &database, to, values).await?;
     ensure!(stats.chunks > 1, "expected more than one chunk: {stats:?}");
@@ -125,24 +123,10 @@ async fn run_transfer(fixture: &Fixture, values: u64, params: &str) -> Result<Tr
 }
 
 #[tokio::test]
-async fn new_peer_receives_multi_chunk_snapshot() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let params = "&snapshot_chunk_bytes=4096";
-        run_transfer(&fixture, 32, params).await.map(drop)
-    })
-    .await
-}
-
-#[tokio::test]
-#[ignore = "slow: benchmark, run with `cargo xtask figures`"]
 async fn measure_sixteen_megabyte_snapshot_transfer() -> Result<()> {
-    if write_duration().is_none() {
-        // Only `cargo xtask figures` measures times.
-        return Ok(());
-    }
     run_exclusive(|fixture| async move {
         let values = (16 << 20) / VALUE_BYTES;
-        let stats = run_transfer(&fixture, values, "").await?;
+        let stats = run_transfer(&fixture, values).await?;
         let megabytes = (values * VALUE_BYTES) as f64 / 1e6;
         let figures = [
             Measurement::ms("16 MB snapshot, transfer time", stats.ms),

@@ -1,0 +1,106 @@
+//! Limits on the number of requests and layouts. Timings are measured in `tests/bench`.
+
+use std::time::Duration;
+
+use anyhow::{Result, ensure};
+use serde_json::json;
+use tests::harness::{Fixture, Hosting, Options, Page, Server, run_parallel, target};
+
+/// Requests are counted until this long after the first leader is elected.
+const REQUEST_WINDOW: Duration = Duration::from_secs(30);
+/// Maximum number of requests in that period.
+const MAX_REQUESTS: usize = 50;
+/// How long layouts are counted.
+const LAYOUT_WINDOW: Duration = Duration::from_secs(2);
+/// Maximum layouts and style recalculations per second on a paused page.
+const MAX_PAUSED_LAYOUT_RATE: f64 = 5.0;
+
+/// Waits until the stage is drawn. Returns the paths that the page had fetched by then.
+const WAIT_FOR_STAGE: &str = "
+    while (!document.getElementById('stage')) {
+        if (performance.now() > 30000) throw new Error('the stage was not drawn');
+        await new Promise((resolve) => setTimeout(resolve, 4));
+    }
+    const fetched = performance.getEntriesByType('resource').filter((entry) => entry.responseEnd);
+    return fetched.map((entry) => new URL(entry.name).pathname);";
+
+/// Opens the default cluster in a new browser. Returns the paths that were fetched until the stage
+/// was drawn.
+async fn first_visit(fixture: &Fixture, server: &Server) -> Result<(Page, Vec<String>)> {
+    let options = Options {
+        throttle_background: true,
+        ..Options::default()
+    };
+    let session = fixture.browser(&options).await?;
+    let url = server.url(&format!("/?hooks=1&cluster={}", fixture.cluster("c")));
+    session.driver.goto(url.as_str()).await?;
+    let page = Page::new(session, &url);
+    let mut fetched: Vec<String> = page.task(WAIT_FOR_STAGE, &[]).await?;
+    fetched.retain(|path| is_production_path(path));
+    page.wait_until_open().await?;
+    page.frame_with("a leader is elected", crate::rows::leader)
+        .await?;
+    Ok((page, fetched))
+}
+
+/// Returns the requested paths, excluding test hooks. Fails if there are too many.
+fn checked_request_paths(server: &Server) -> Result<Vec<String>> {
+    let all = server.requests().into_iter().map(|request| request.path);
+    let all: Vec<String> = all.filter(|path| is_production_path(path)).collect();
+    ensure!(all.len() <= MAX_REQUESTS, "{} requests: {all:?}", all.len());
+    Ok(all)
+}
+
+/// Only tests load the hooks.
+fn is_production_path(path: &str) -> bool {
+    !path.starts_with("/hooks")
+}
+
+#[tokio::test]
+async fn initial_load_makes_few_requests() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = fixture.live_page("").await?;
+        page.leader().await?;
+        // The page loads the rest when the cluster runs.
+        tokio::time::sleep(Duration::from_secs(2)).await;
+        checked_request_paths(&fixture.server).map(drop)
+    })
+    .await
+}
+
+/// Also saves the requested paths, whose sizes `cargo xtask figures --check` compares with their
+/// limits.
+#[tokio::test]
+#[ignore = "slow: takes 30 seconds"]
+async fn first_visit_makes_few_requests() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let server = fixture.serve(Hosting::default()).await?;
+        let (_page, until_stage) = first_visit(&fixture, &server).await?;
+        tokio::time::sleep(REQUEST_WINDOW).await;
+        let fetched = json!({ "until_stage": until_stage, "all": checked_request_paths(&server)? });
+        let file = target("bench")?.join("fetched.json");
+        Ok(std::fs::write(file, fetched.to_string())?)
+    })
+    .await
+}
+
+#[tokio::test]
+async fn paused_page_does_not_recompute_layout() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let server = fixture.serve(Hosting::default()).await?;
+        let (page, _) = first_visit(&fixture, &server).await?;
+        page.pause().await?;
+        // Transitions that have already started must finish first.
+        tokio::time::sleep(LAYOUT_WINDOW).await;
+        let before = page.session.metrics().await?;
+        tokio::time::sleep(LAYOUT_WINDOW).await;
+        let after = page.session.metrics().await?;
+        let increase = |name: &str| after[name] - before[name];
+        for name in ["LayoutCount", "RecalcStyleCount"] {
+            let rate = increase(name) / increase("Timestamp");
+            ensure!(rate <= MAX_PAUSED_LAYOUT_RATE, "{name}: {rate} per second");
+        }
+        Ok(())
+    })
+    .await
+}

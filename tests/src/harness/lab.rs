@@ -1,0 +1,64 @@
+//! Builds the Go lab in `tests/lab` as a student would.
+
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, Result, ensure};
+use tokio::process::Command;
+
+use super::{Page, by, root};
+
+/// Copies a directory recursively.
+pub fn copy_dir(from: &Path, to: &Path) -> Result<()> {
+    std::fs::create_dir_all(to)?;
+    for entry in std::fs::read_dir(from)? {
+        let entry = entry?;
+        let target = to.join(entry.file_name());
+        match entry.path().is_dir() {
+            true => copy_dir(&entry.path(), &target)?,
+            false => std::fs::copy(entry.path(), &target).map(drop)?,
+        }
+    }
+    Ok(())
+}
+
+/// Builds a solution of our lab, with one change in its code.
+pub async fn build_lab(dir: &Path, change: Option<(&str, &str)>) -> Result<PathBuf> {
+    build_patched_lab(dir, "mutex/raft.go", change).await
+}
+
+/// Builds the directory that contains a file of our lab, with one change to that file.
+pub async fn build_patched_lab(
+    dir: &Path,
+    file: &str,
+    change: Option<(&str, &str)>,
+) -> Result<PathBuf> {
+    let lab = dir.join(if change.is_some() { "bug" } else { "good" });
+    copy_dir(&root().join("tests/lab"), &lab)?;
+    if let Some((old, new)) = change {
+        let path = lab.join(file);
+        let code = std::fs::read_to_string(&path)?;
+        ensure!(code.contains(old), "`{old}` not found in the solution");
+        std::fs::write(&path, code.replacen(old, new, 1))?;
+    }
+    let solution = file.split('/').next().unwrap_or_default();
+    run_kit(&lab, &format!("./{solution}")).await
+}
+
+/// Runs the kit as a student would, and returns the path of its output.
+async fn run_kit(lab: &Path, solution: &str) -> Result<PathBuf> {
+    let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
+    let kit = Path::new(&page).join("raftkit.go");
+    let mut command = Command::new("go");
+    command.arg("run").arg(kit).arg(solution).current_dir(lab);
+    let output = command.output().await.context("failed to run go")?;
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    ensure!(output.status.success(), "{stderr}");
+    Ok(lab.join("raft.wasm"))
+}
+
+/// Chooses a file in the *Run your own Raft* dialog.
+pub async fn choose_file(page: &Page, file: &Path) -> Result<()> {
+    let field = page.find(&by("own-file")).await?;
+    field.send_keys(file.to_string_lossy()).await?;
+    Ok(())
+}
