@@ -25,7 +25,7 @@ impl FakeConductor {
         sim.run_ms(0);
         let pace = Pace {
             running: !is_paused,
-            asked_permille: 1_000,
+            requested_permille: 1_000,
             ..Pace::default()
         };
         Self {
@@ -72,7 +72,7 @@ impl FakeConductor {
             Run::Until(until) => (true, Some(until)),
             Run::Pause => (false, None),
             Run::Step => return self.sim.step(),
-            Run::Speed(permille) => return self.pace.asked_permille = permille,
+            Run::Speed(permille) => return self.pace.requested_permille = permille,
         };
         self.pace.running = running;
         self.sim.conductor_mut().run_until(until);
@@ -82,7 +82,7 @@ impl FakeConductor {
         match query {
             Query::Store(store) => {
                 let running = self.sim.node(store).and_then(Server::store);
-                let view = running.ok_or(QueryError::Silent { store })?.view();
+                let view = running.ok_or(QueryError::Unresponsive { store })?.view();
                 Ok(Answer::Store(Box::new(view)))
             }
             Query::Rows(store) => {
@@ -101,11 +101,13 @@ impl FakeConductor {
         let violation = conductor.violation().filter(|_| !self.is_violated).cloned();
         self.is_violated |= violation.is_some();
         self.pace.running &= !conductor.take_reached() && violation.is_none();
-        self.history.take(conductor.take_history());
+        for event in conductor.take_history() {
+            self.history.observe(&event);
+        }
         let mut frame = conductor.frame();
         frame.checks.history = self.history.check();
         frame.pace = Pace {
-            reached_permille: self.pace.asked_permille * u32::from(self.pace.running),
+            actual_permille: self.pace.requested_permille * u32::from(self.pace.running),
             ..self.pace.clone()
         };
         let violated = violation.map(|violation| FromConductor::Violated(Box::new(violation)));

@@ -159,7 +159,7 @@ impl Page {
             actions: Vec::new(),
             effects: Vec::new(),
         };
-        let effects = page.model.borrow_mut().state.first();
+        let effects = page.model.borrow_mut().state.initial_effects();
         page.run_effects(effects);
         page.settle().await;
         page
@@ -396,7 +396,7 @@ impl Page {
             held: false,
             focus: Focus::Page,
         };
-        let msg = shortcuts::meaning(&press, &self.model.borrow().state);
+        let msg = shortcuts::msg_for_key(&press, &self.model.borrow().state);
         self.model.borrow_mut().emitted.extend(msg);
         self.settle().await;
     }

@@ -1,13 +1,12 @@
 //! Tests of *Run your own Raft*: from the first screen to the first invariant violation, and back.
 
-use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 use serde_json::json;
 use tests::harness::{
-    Page, TIMEOUT, build_lab, build_patched_lab, by, choose_file, copy_dir, root, run_parallel,
-    until,
+    Page, TIMEOUT, build_lab, build_patched_lab, by, choose_file, copy_dir, root, run_kit,
+    run_parallel, until,
 };
 use tokio::process::Command;
 use types::frame::Frame;

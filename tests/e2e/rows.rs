@@ -203,12 +203,12 @@ pub(crate) type TestEnv<'a> = (&'a Fixture, &'a Page);
 pub(crate) async fn stable_leader(page: &Page) -> Result<StoreFrame> {
     page.frame_with("the region has a stable leader", |frame| {
         let members = || frame.stores.iter().filter(|store| store.peer.is_some());
-        let newest = running_members().map(|store| store.term).max()?;
+        let newest = members().map(|store| store.term).max()?;
         let is_up = |store: &&StoreFrame| store.life == ProcessStatus::Up && store.term == newest;
         let is_leader = |store: &&StoreFrame| is_up(store) && store.role == Role::Leader;
-        let leader = running_members().find(is_leader)?;
+        let leader = members().find(is_leader)?;
         let follows = |store: &StoreFrame| store.leader == Some(leader.id);
-        let mut others = running_members().filter(|store| store.id != leader.id);
+        let mut others = members().filter(|store| store.id != leader.id);
         let is_followed = others.any(|store| is_up(&store) && follows(store));
         is_followed.then(|| leader.clone())
     })

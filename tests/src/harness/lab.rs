@@ -45,7 +45,7 @@ pub async fn build_patched_lab(
 }
 
 /// Runs the kit as a student would, and returns the path of its output.
-async fn run_kit(lab: &Path, solution: &str) -> Result<PathBuf> {
+pub async fn run_kit(lab: &Path, solution: &str) -> Result<PathBuf> {
     let page = std::env::var("E2E_DIST").context("E2E_DIST is not set")?;
     let kit = Path::new(&page).join("raftkit.go");
     let mut command = Command::new("go");

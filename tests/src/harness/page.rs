@@ -232,7 +232,7 @@ impl Page {
     /// Fails if the write is not acknowledged.
     pub async fn put(&self, key: &str, value: &str) -> Result<()> {
         let result = self
-            .done(Command::put(key.to_owned(), value.to_owned()))
+            .execute(Command::put(key.to_owned(), value.to_owned()))
             .await?;
         anyhow::ensure!(
             result == CommandResult::Put,

@@ -122,11 +122,11 @@
 
 #![deny(clippy::float_arithmetic)]
 
-#[macro_use]
 #[cfg(all(test, target_arch = "wasm32"))]
 #[macro_use(test)]
 extern crate wasm_test as wasm_bindgen_test;
 
+#[macro_use]
 pub mod rules;
 
 mod change;
