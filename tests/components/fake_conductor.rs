@@ -101,7 +101,7 @@ impl FakeConductor {
         let violation = conductor.violation().filter(|_| !self.is_violated).cloned();
         self.is_violated |= violation.is_some();
         self.pace.running &= !conductor.take_reached() && violation.is_none();
-        for event in conductor.take_history() {
+        for event in conductor.take_history().events {
             self.history.observe(&event);
         }
         let mut frame = conductor.frame();

@@ -33,7 +33,11 @@ const SPEED_PERMILLE: u32 = 4_000;
 
 /// The entry point that `worker.js` calls.
 #[wasm_bindgen]
-pub(crate) fn start_worker() {
+#[expect(
+    unreachable_pub,
+    reason = "`wasm_bindgen` exports only public functions"
+)]
+pub fn start_worker() {
     match port::role().as_str() {
         "replay" => worker::start_replay(),
         _ => worker::start(),

@@ -121,14 +121,14 @@ async fn lagging_follower_installs_snapshot() {
     for key in ["a", "b", "c"] {
         cluster.put(key, "a value of two chunks").await;
     }
-    // Compact both logs, so that no leader can send the entries.
-    for store in [leader, other] {
-        let has_applied = |rows: &Rows| rows.data_len() == 3;
-        cluster.wait_for_rows(store, has_applied).await;
-        let compact = AdminCommand::CompactLog { keep: 0 };
-        cluster.admin(store, compact).await;
-    }
     let last = cluster.rows(leader).await.raft_state().last;
+    let compact = AdminCommand::CompactLog { keep: 0 };
+    cluster.admin(leader, compact).await;
+    // Once both logs are compacted, no leader can send the entries.
+    for store in [leader, other] {
+        let is_compacted = |rows: &Rows| rows.apply_state().truncated == last;
+        cluster.wait_for_rows(store, is_compacted).await;
+    }
 
     cluster.start_store(follower).await;
     let is_installed = |rows: &Rows| {

@@ -463,7 +463,7 @@ mod follower_side {
     fn snapshot_discards_conflicting_entries() {
         let mut node = follower(&[1, 1, 1, 2, 2], 2);
         step(&mut node, 1, 3, snapshot_body(position(4, 3), VOTERS));
-        assert_eq!(log_terms(&node), []);
+        assert!(log_terms(&node).is_empty());
         assert_eq!(node.log().last(), position(4, 3));
     }
 
