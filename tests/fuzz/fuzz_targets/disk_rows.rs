@@ -53,7 +53,7 @@ fuzz_target!(|bytes: &[u8]| {
     for row in &mut image.rows {
         row.value.crc = rows::checksum(&row.key, &row.value.bytes);
     }
-    scheduler::rows_view(store, image.clone());
+    let _ = scheduler::rows_view(store, image.clone());
     let _ = audit::check(&[(store, image.clone())]);
 
     let (config, rules) = (boot_config(store), RuleRegistries::default());
